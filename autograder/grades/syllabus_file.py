@@ -1,7 +1,6 @@
 """Typed access to the values in `course.toml`, with errors that name the line and the key."""
 
 import bisect
-import codecs
 import contextlib
 import datetime
 import difflib
@@ -12,6 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from autograder.decoding import encoding_of
 from autograder.grades import calendar, timezones
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
@@ -45,13 +45,6 @@ class SyllabusError(Exception):
 
 def _error(path: Path, line: int, key: str, problem: str) -> SyllabusError:
     return SyllabusError(escape_controls(f"{path}:{line}: {key[:100]}: {problem[:500]}".replace("\n", " ")))
-
-
-def encoding_of(data: bytes) -> str:
-    """Return the encoding from the byte order mark, or UTF-8, which reads ASCII in a legacy encoding too."""
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        return "utf-16"
-    return "utf-8-sig" if data.startswith(codecs.BOM_UTF8) else "utf-8"
 
 
 def read(path: Path) -> "Table | None":

@@ -9,13 +9,15 @@ from itertools import islice
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.lms.text import encoding_of, tidy
+from autograder import decoding
+from autograder.lms.text import tidy
 from autograder.workflow.course import CourseError
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, number
 
 BYTES_MAX = 20_000_000
+ROWS_MAX = 20_000  # matching more students than this would take minutes
 HEADER_ROWS_MAX = 30
-WORKBOOK_SIGNATURES = (b"PK\3\4", b"\xd0\xcf\x11\xe0")  # .xlsx (or any zip) and .xls
+OTHER_FORMATS = (b"PK\3\4", b"\xd0\xcf\x11\xe0", b"%PDF")  # how .xlsx (or any zip), .xls, and .pdf files start
 TOO_WIDE = N_("Line {line} has more columns than the header. Put quotes around any value that contains {sign!r}.")
 
 
@@ -50,19 +52,24 @@ def decode(data: bytes) -> str:
     if len(data) > BYTES_MAX:
         message = N_("The file exceeds the {mb} MB limit. Check that this is the right file.")
         raise CourseError(_(message, mb=BYTES_MAX // 1_000_000))
-    if data.startswith(WORKBOOK_SIGNATURES):
-        raise CourseError(_("The file is an Excel workbook or an archive. Save it as CSV UTF-8 and import again."))
-    return data.decode(encoding_of(data), "replace")
+    if data.startswith(OTHER_FORMATS):
+        raise CourseError(_("This is a workbook, an archive, or a PDF. In your spreadsheet, save it as CSV UTF-8."))
+    return decoding.decode(data)
 
 
 def rows(text: str, separator: str, clean: Callable[[str], str] = tidy) -> Iterator[tuple[int, list[str]]]:
     """Yield each row with the number of its first line."""
-    # Strict mode catches an unmatched quote, but it also rejects a space after a closing quote, so remove those.
-    text = re.sub(rf'" +(?=[{separator}\r\n]|$)', '"', text.rstrip("\x1a"))  # \x1a ends a file from MS-DOS
+    # Strict mode catches an unmatched quote, but it also rejects spaces after a quoted cell, so remove those.
+    quoted_cell = rf'(?<![^{separator}\r\n])( *"(?:[^"]++|"")*+") *'
+    text = re.sub(quoted_cell, r"\1", text.rstrip("\x1a"))  # \x1a ends a file from MS-DOS
     reader = csv.reader(io.StringIO(text, newline=None), delimiter=separator, skipinitialspace=True, strict=True)
-    line = 1
+    line, filled = 1, 0
     try:
         for row in reader:
+            filled += any(row)
+            if filled > ROWS_MAX:
+                message = N_("The file exceeds the limit of {n} rows. Check that this is the right file.")
+                raise CourseError(_(message, n=number(ROWS_MAX)))
             yield line, [clean(cell) for cell in row]
             line = reader.line_num + 1
     except csv.Error as error:

@@ -10,9 +10,9 @@ import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
+from autograder.decoding import decode, encoding_of
 from autograder.lms.exports.exporting import _cell
 from autograder.lms.imports import score_sheet
-from autograder.lms.text import encoding_of
 from autograder.workflow.course import CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import _, language
@@ -65,12 +65,9 @@ def _appended(data: bytes, rows: list[list[str]], separator: str) -> bytes:
     if not text.endswith(("\r", "\n")):
         text += newline
     text += _csv(rows, separator, newline)
-    if encoding == "utf-8" and data.isascii():
-        encoding = "ascii"  # nothing shows which encoding the spreadsheet expects
     encoded = text.encode(encoding, "replace")
     # A code page may lack a new name's letters, or those letters may make the file look like another code page.
-    is_faithful = encoded.decode(encoding_of(encoded), "replace") == text
-    return encoded if is_faithful else text.encode(EXCEL_UTF8, "replace")
+    return encoded if decode(encoded) == text else text.encode(EXCEL_UTF8, "replace")
 
 
 def _csv(rows: Iterable[list[str]], separator: str, newline: str) -> str:

@@ -27,10 +27,10 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
+from autograder.decoding import encoding_of
 from autograder.lms.imports import skipping
 from autograder.lms.imports.canvas_names import UUID
 from autograder.lms.imports.skipping import Parts
-from autograder.lms.text import OF_FILE_NAMES, encoding_of
 from autograder.submissions import sanitize
 from autograder.workflow.course import CourseError
 from faultlab.i18n import N_, _, ngettext
@@ -41,6 +41,9 @@ INNER_BYTES_MAX, INNER_FILES_MAX = 200 * MB, 10_000  # for an archive inside ano
 FILE_BYTES_MAX = 100 * MB
 DEPTH_MAX = 4  # levels of nested archives
 FOLDERS_MAX = 30  # components in a member's path
+UTF8_NAME = 0x800  # a flag of a zip's member
+# What archivers write without that flag. One student's names are too short to choose among all encodings.
+ZIP_ENCODINGS = ("utf-8", "cp866", "cp850", "cp852", "cp857", "cp1251", "cp1252")
 # Skipping a tar's member still means decompressing it, so ignored files have a limit too, this many times higher.
 TAR_SCAN_FACTOR = 10
 # Matches work.zip and work.tar.gz, also as renamed by Canvas or a browser: work.tar-1.gz, work.tar (2).gz.
@@ -118,7 +121,8 @@ def files_of(source: Path, scratch: Path, environments: list[str] | None = None)
     Raises CourseError if the source is rejected as a whole."""
     scratch_paths = (scratch / str(n) for n in count())
     quota = _Quota(BYTES_MAX, FILES_MAX, environments=[] if environments is None else environments)
-    root = File((_decode(os.fsencode(Path(os.path.abspath(source)).name)),), source)
+    name = os.fsencode(Path(os.path.abspath(source)).name)
+    root = File((_decode(name, encoding_of(name)),), source)
     if source.is_dir():
         entries = list(_walk(root, os.listdir(source), quota))
         files = [file for entry in entries for file in _expand(entry, scratch_paths, quota, depth=0)]
@@ -149,7 +153,8 @@ def _reject_table(source: Path) -> None:
 def _walk(folder: File, names: list[str], quota: _Quota) -> Iterator[File]:
     has_notebook = skipping.has_notebook(names)
     for name in sorted(skipping.wanted(names)):
-        file = File((*folder.parts, _decode(os.fsencode(name))), folder.path / name)
+        raw_name = os.fsencode(name)  # each file in a folder may have come from a different computer
+        file = File((*folder.parts, _decode(raw_name, encoding_of(raw_name))), folder.path / name)
         try:
             info = file.path.lstat()
             children = os.listdir(file.path) if stat.S_ISDIR(info.st_mode) else []
@@ -211,16 +216,18 @@ def _extract(archive: File, scratch_paths: Iterator[Path], quota: _Quota, depth:
 def _zip_members(file: File, quota: _Quota) -> Iterator[Member]:
     with zipfile.ZipFile(file.path) as archive:
         infos = archive.infolist()
-        # Flag bit 11 marks a UTF-8 name. Without it, zipfile assumes cp437, but Windows uses the local code page.
-        names = [info.orig_filename.encode("utf-8" if info.flag_bits & 0x800 else "cp437") for info in infos]
-        code_page = encoding_of(b"/".join(name for name in names if not _is_utf8(name)), OF_FILE_NAMES)
+        # For a name that isn't marked as UTF-8, zipfile assumes cp437, but Windows uses the local code page.
+        unmarked = {info: info.orig_filename.encode("cp437") for info in infos if not info.flag_bits & UTF8_NAME}
+        encoding = encoding_of(b"\n".join(unmarked.values()), among=ZIP_ENCODINGS)
         entries = []
-        for info, name in zip(infos, names, strict=True):
+        for info in infos:
+            name = unmarked.get(info, info.orig_filename.encode())
             # A corrupted length field makes this entry swallow the following ones, which zipfile doesn't notice.
             if b"PK\1\2" in name + info.extra + info.comment:  # the signature of a central directory entry
                 raise zipfile.BadZipFile
             is_folder = name.endswith((b"/", b"\\"))
-            entries.append((_safe_parts(_decode(name, code_page)), None if is_folder else info.file_size, info))
+            parts = _safe_parts(_decode(name, encoding if info in unmarked else "utf-8"))
+            entries.append((parts, None if is_folder else info.file_size, info))
         members: list[Member] = []  # check them all before any is extracted
         for parts, size, info in _admit(file, entries, quota):
             if info.flag_bits & 1:  # encrypted
@@ -239,11 +246,14 @@ def _tar_members(file: File, quota: _Quota) -> Iterator[Member]:
     """Read the tar twice, because the file that marks an environment may come after the environment's other files."""
     scanned = quota.scan_quota()
     with tarfile.open(file.path, encoding="utf-8") as archive:
-        entries = []
+        names = {}
         for info in archive:
             scanned.charge(max(0, info.size))
-            parts = _safe_parts(_decode(info.name.encode("utf-8", "surrogateescape")))
-            entries.append((parts, None if info.isdir() else max(0, info.size), info))
+            names[info] = info.name.encode("utf-8", "surrogateescape")
+        encoding = encoding_of(b"\n".join(names.values()))
+        entries = []
+        for info, name in names.items():
+            entries.append((_safe_parts(_decode(name, encoding)), None if info.isdir() else max(0, info.size), info))
         # tarfile mistakes a corrupted header for the end, and stops before gzip's checksum. A valid tar ends in zeros.
         trailer = archive.fileobj.read(MB) if archive.fileobj else b""
         if not trailer or any(trailer):
@@ -285,14 +295,8 @@ def _safe_parts(name: str) -> Parts:
     return parts
 
 
-def _is_utf8(name: bytes) -> bool:
-    return name.decode("utf-8", "ignore").encode() == name
-
-
-def _decode(name: bytes, code_page: str = "") -> str:
-    if _is_utf8(name):
-        code_page = "utf-8"
-    text = name.decode(code_page or encoding_of(name, OF_FILE_NAMES), "replace")
+def _decode(name: bytes, encoding: str) -> str:
+    text = name.decode(encoding, "replace")
     return "".join(char if char.isprintable() else " " for char in unicodedata.normalize("NFC", text))
 
 

@@ -19,7 +19,7 @@ from autograder.lms.records import Records
 from autograder.lms.students import canvas_rows, names, roster
 from autograder.lms.students.people import KEYS, Person, same_learner
 from autograder.lms.teams.team_columns import title_of
-from autograder.lms.text import encoding_of, tidy
+from autograder.lms.text import tidy
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext, number
 
@@ -186,7 +186,7 @@ def class_list(course: Course, rows: Mapping[str, Mapping[str, Any]]) -> ClassLi
 def read(path: Path, assignment: str, scale: Scale, students: ClassList, column: str | None = None) -> Sheet:
     """Read the scores from the `column` with that title, or a guessed one. Raises CourseError listing mistakes."""
     with path.open("rb") as file:
-        data = file.read(roster.BYTES_MAX + 1)
+        data = file.read(tables.BYTES_MAX + 1)
     try:
         return parse(data, assignment, scale, students, column)
     except CourseError as error:
@@ -195,7 +195,7 @@ def read(path: Path, assignment: str, scale: Scale, students: ClassList, column:
 
 
 def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, column: str | None = None) -> Sheet:
-    text = _decoded(data)
+    text = tables.decode(data)
     table = _Table(text, assignment, scale, column)
     sheet, errors = Sheet(table.header[table.score_column]), []
     for line, row in tables.rows(text, table.separator):
@@ -239,7 +239,7 @@ class Listing(NamedTuple):
 
 def listing(data: bytes, students: ClassList) -> Listing:
     """Find the students in a file, whatever their scores are. Raises CourseError if it isn't a table of students."""
-    text = _decoded(data)
+    text = tables.decode(data)
     separator, header_line, header = _find_header(text)
     columns = student_columns(header)
     listed = set()
@@ -251,12 +251,6 @@ def listing(data: bytes, students: ClassList) -> Listing:
                 listed.add(student)
     id_column = next(columns[kind] for kind in (*KEYS, *NAME_FIELDS) if kind in columns)
     return Listing(listed, separator, len(header), id_column, columns.get("name"))
-
-
-def _decoded(data: bytes) -> str:
-    if len(data) > roster.BYTES_MAX or data.startswith((*tables.WORKBOOK_SIGNATURES, b"%PDF")):
-        raise CourseError(_("This isn't a CSV file of scores. In your spreadsheet, save it as CSV UTF-8."))
-    return data.decode(encoding_of(data), "replace")
 
 
 def _keys_and_name(cells: Mapping[str, str]) -> tuple[dict[str, str], str]:

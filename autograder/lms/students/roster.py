@@ -23,8 +23,6 @@ from autograder.lms.text import tidy
 from autograder.workflow.course import CourseError
 from faultlab.i18n import N_, _
 
-BYTES_MAX = tables.BYTES_MAX
-HEADER_ROWS_MAX = tables.HEADER_ROWS_MAX
 # The column titles for each field, normalized with `title_of`.
 TITLES = {
     "first_name": "firstname first givenname forename имя имяотчество",

@@ -118,9 +118,9 @@ def test_every_layout_gives_each_learner_their_notebook(files, ann, bob):
 
 
 def test_names_from_a_russian_windows_reach_the_gradebook(course):
-    data = zipped({"XXXXXXXX/x.ipynb": A}).replace(b"XXXXXXXX", "Пётр Яшн".encode("cp866"))
+    data = zipped({"XXXXXXXXX/x.ipynb": A}).replace(b"XXXXXXXXX", "Юля Яшина".encode("cp866"))
     faultlab("import", written("all.zip", data))
-    assert records.students(course)["petr-yashn"]["last_name"] == "Пётр Яшн"
+    assert records.students(course)["yulya-yashina"]["last_name"] == "Юля Яшина"
 
 
 def test_modules_and_scratch_go_along_and_the_blank_notebook_does_not_count(tiny):

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from autograder.judge.private import Private
+from autograder.lms import tables
 from autograder.lms.imports.archives import File, files_of
 from autograder.lms.imports.layouts import Sorter
 from autograder.lms.students import names, roster
@@ -23,7 +24,7 @@ WESTERN = ["José", "Müller", "O'Neil", "van der Berg", 'Bob "B"', "Lee, Jr.", 
 UNICODE = ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be"]
 TABLES = [
     (["Имя", "Фамилия", "Код"], RUSSIAN, [*UNICODE, "cp1251", "cp866", "mac-cyrillic"]),
-    (["First name", " SURNAME", "student_id"], WESTERN, [*UNICODE, "cp1252", "cp850"]),
+    (["First name", " SURNAME", "student_id"], WESTERN, UNICODE),
 ]
 
 
@@ -49,6 +50,41 @@ def test_a_roster_reads_the_same_however_it_was_saved_and_damage_is_no_crash():
         assert [[p.first_name, p.last_name, p.given] for p in roster.parse(data)] == rows, data
         with suppress(CourseError):
             People().enrol(roster.parse(damaged(data, rng)))
+
+
+@pytest.mark.parametrize(
+    ("encoding", "students"),
+    [
+        ("cp1250", ["Lech Wałęsa", "Małgorzata Żak", "Jiří Dvořák"]),
+        ("cp1254", ["Ayşe Yılmaz", "İbrahim Doğan", "Gül Şahin"]),
+        ("cp1252", ["José Álvarez", "François Müller", "André García"]),
+        ("ascii", ["Ann +AGE- Lee", "Bob ~{<:Ky2;S{#~}"]),
+    ],
+)
+def test_names_are_read_in_the_code_page_that_excel_saved(encoding, students):
+    assert [person.name for person in roster.parse("\n".join(["name", *students]).encode(encoding))] == students
+
+
+def test_the_first_accent_may_come_late_in_a_file():
+    text = "name,notes\n" + f"Ann Lee,{'x' * 1000}\n" * 300 + "Zoë Ray,\n"
+    assert roster.parse(text.encode())[-1].name == "Zoë Ray"
+
+
+def test_spaces_after_a_quoted_cell_are_dropped_and_its_text_is_kept():
+    for rng in chances(300):
+        separator = rng.choice(",;\t|")
+        cells = [["".join(rng.choices('a" \n' + separator, k=rng.randrange(8))) for _n in range(3)] for _n in range(3)]
+        quoted = [['"' + cell.replace('"', '""') + '"' + " " * rng.randrange(3) for cell in row] for row in cells]
+        text = "\n".join(map(separator.join, quoted))
+        assert [row for _line, row in tables.rows(text, separator, clean=str)] == cells, text
+
+
+def test_only_rows_with_data_count_toward_the_limit(monkeypatch):
+    monkeypatch.setattr(tables, "ROWS_MAX", 3)
+    text = "id,name\n1,Ann\n2,Bob\n" + ",\n" * 10
+    assert len(roster.parse(text.encode())) == 2
+    with pytest.raises(CourseError, match="limit of 3 rows"):
+        roster.parse(f"{text}3,Eve".encode())
 
 
 @pytest.mark.parametrize(

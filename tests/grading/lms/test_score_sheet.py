@@ -7,6 +7,7 @@ import random
 
 import pytest
 
+from autograder.lms import tables
 from autograder.lms.exports.exporting import _cell
 from autograder.lms.imports import score_sheet
 from autograder.lms.students import roster
@@ -91,6 +92,7 @@ def test_ordinary_sheets_give_the_same_scores(text):
         ("id,name\nann,Ann Lee", "Add a column titled score"),
         ("ann,8", "Can't find the header"),
         ("PK\3\4", "save it as CSV"),
+        pytest.param("id,score\n".ljust(tables.BYTES_MAX + 1), "exceeds the 20 MB limit", id="oversized"),
     ],
 )
 def test_a_mistake_is_reported_with_its_line_and_value(text, problem):

@@ -6,9 +6,9 @@ from random import Random
 
 import pytest
 
+from autograder.decoding import decode
 from autograder.lms.imports.score_sheet import ClassList, Scale, parse
 from autograder.lms.students.people import Person
-from autograder.lms.text import encoding_of
 from autograder.oral.scores import add_students
 from autograder.workflow.course import CourseError
 
@@ -49,7 +49,7 @@ def test_a_resaved_sheet_keeps_its_text_and_its_new_rows_can_be_imported(tmp_pat
         assert add_students(path, names, CLASS) == late, seed
         data = path.read_bytes()
         assert add_students(path, names, CLASS) == [] and path.read_bytes() == data, seed
-        updated = data.decode(encoding_of(data))
+        updated = decode(data)
         assert updated.startswith(text) and imported(data) == entered, seed
         filled = list(csv.reader(io.StringIO(updated, newline=None), delimiter=separator))
         for row in filled[3:]:

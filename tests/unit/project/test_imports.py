@@ -100,7 +100,7 @@ LAYERS = [
     ["autograder.nbgrader_ext", "autograder.calibration"],
     ["autograder.grades", "autograder.judge"],
     ["autograder.submissions", "autograder.sandbox"],
-    ["autograder.context", "autograder.errors", "autograder.logs"],
+    ["autograder.context", "autograder.decoding", "autograder.errors", "autograder.logs"],
     ["faultlab.authoring"],
     [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py") if path.stem != "designs"],
     ["faultlab.checks.designs", "faultlab.checks.replay"],
