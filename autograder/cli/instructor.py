@@ -211,7 +211,7 @@ def overview(assignment: str) -> None:
 @command(
     N_(
         "Export grades to a CSV file.\n\nPATH defaults to grades.csv, or to a file in grading/export/ if you pass "
-        "--for. Files for Moodle and Canvas include only fully graded work."
+        "--for. Grades that aren't final are left out."
     )
 )
 @click.argument("path", required=False, type=click.Path(dir_okay=False, path_type=Path))
@@ -230,6 +230,7 @@ def overview(assignment: str) -> None:
     help=N_("Export the feedback pages as a zip file for Moodle. Requires --assignment."),
 )
 @click.option("--worksheet", is_flag=True, help=N_("Fill in Moodle's grading worksheet. Requires --assignment."))
+@click.option("--zeros", is_flag=True, help=N_("Give 0 for work that wasn't submitted by the student's deadline."))
 def export(
     path: Path | None,
     target: str | None,
@@ -237,35 +238,35 @@ def export(
     pages: bool = False,
     total: bool = False,
     worksheet: bool = False,
+    zeros: bool = False,
 ) -> None:
     from autograder.lms.exports import exporting, worksheet_export
     from autograder.lms.exports.feedback_zip import export_feedback
-    from autograder.lms.imports import reminders
     from autograder.lms.students import anonymous
 
     course = Course()
     course.require_staff()
     terms.require_finished(course)
-    if total:
+    if total or zeros:
         anonymous.require_revealed(course)
     if worksheet:
         if not assignment or total or pages or target not in (None, "moodle"):
             raise CourseError(
                 _("--worksheet exports one assignment for Moodle, as in `--worksheet --assignment NAME`.")
             )
-        written, remarks = worksheet_export.export_worksheet(_lock(course), assignment, path)
-        remarks += exporting._dropped_note(course)
+        written, remarks = worksheet_export.export_worksheet(_lock(course), assignment, path, zeros)
+        paths, remarks = [written], remarks + exporting._dropped_note(course)
     elif pages:
         if not assignment or total or target not in (None, "moodle"):
             raise CourseError(_("--feedback exports one assignment for Moodle, as in `--feedback --assignment NAME`."))
         written, remarks = export_feedback(_lock(course), assignment, path)
-        remarks += exporting._dropped_note(course)
+        paths, remarks = [written], remarks + exporting._dropped_note(course)
     else:
-        written, remarks = exporting.export_grades(course, path, target, assignment, total)
+        paths, remarks = exporting.export_grades(course, path, target, assignment, total, zeros)
         if target == "moodle" and assignment in course.assignments():
             remarks.append(_(worksheet_export.PREFER_WORKSHEET))
-    echo(str(path or course.shown(written)))
-    _echo_lines([*remarks, *reminders.lines(course, assignment)], err=True)
+    _echo_lines([str(path)] if path else map(course.shown, paths))
+    _echo_lines(remarks, err=True)
 
 
 @command(N_("Import submissions from Moodle, Canvas, an archive, or a folder."), name="import")
@@ -355,11 +356,8 @@ def _convert_times(course: Course, assignment: str) -> None:
 
 def _report_problems(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
     """Report skipped files and feedback that must be sent manually. Raises CourseError if any submission failed."""
-    from autograder.lms.imports import reminders
-
     _echo_lines(scores.changed_answer_notes(course, assignment, students))
     _echo_lines(scores.after_grading(course, assignment, students))
-    _echo_lines(reminders.lines(course, assignment), err=True)
     if misplaced := instructor.misplaced(course):
         text = N_(
             "Skipped misplaced files: {names}. To grade them, move them to grading/submitted/<student>/<assignment>/."

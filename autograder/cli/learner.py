@@ -177,10 +177,4 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
 def progress(student: str | None) -> None:
     from autograder.reports.progress import summary
 
-    course = Course()
-    echo(summary(course, student))
-    if course.role != "student" and (course.grading / "lms.json").exists():
-        from autograder.lms.imports import reminders  # only a class with imports should wait for these modules
-
-        for line in reminders.lines(course, None):
-            echo(line, err=True)
+    echo(summary(Course(), student))

@@ -1,6 +1,7 @@
 """`faultlab score`: enter a score or an excusal, import a file of them, or show the history of manual scores."""
 
 import os
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -25,7 +26,8 @@ from faultlab.i18n import N_, _
 @click.argument("value", required=False, metavar="[SCORE]")
 @click.option("--student", "students", multiple=True, help=N_("Student's ID, email, or full name. Can be repeated."))
 @click.option("--excuse", is_flag=True, help=N_("Leave this assignment out of the student's course total."))
-@click.option("--clear", is_flag=True, help=N_("Remove the entered score or excusal."))
+@click.option("--adjust", metavar="POINTS", help=N_("Add points, such as +5 or -2, and keep the late penalty."))
+@click.option("--clear", is_flag=True, help=N_("Remove the entered score, excusal, or adjustment."))
 @click.option(
     "--from",
     "sheet",
@@ -49,19 +51,22 @@ def score(
     by: str,
     out_of: str | None = None,
     dry_run: bool = False,
+    adjust: str | None = None,
 ) -> None:
     course = Course()
     course.require_staff()
     if sheet is None and (dry_run or out_of is not None):
         raise CourseError(_("--out-of and --dry-run work only with --from FILE."))
-    action_count = [value is not None, excuse, clear, sheet is not None].count(True)
+    action_count = [value is not None, excuse, clear, adjust is not None, sheet is not None].count(True)
     if action_count == 0 and not (reason or by or column):
         _show_history(course, assignment, students)
         return
     is_import = sheet and not students
     is_entry = students and not sheet and not column
     if assignment is None or action_count != 1 or not (is_import or is_entry):
-        text = N_("Name an assignment, and then either --from FILE, or --student with a score, --excuse, or --clear.")
+        text = N_(
+            "Name an assignment, and then --from FILE, or --student with a score, --adjust, --excuse, or --clear."
+        )
         raise CourseError(_(text))
     # In the staff's server, even JUPYTERHUB_USER is the shared account.
     if not by.strip() and "JUPYTERHUB_SERVICE_NAME" in os.environ:
@@ -71,6 +76,8 @@ def score(
     scoring = _Scoring(_lock(course), assignment, reason, by)
     if sheet:
         changes = scoring.import_sheet(sheet, column, out_of, dry_run)
+    elif adjust is not None:
+        changes = scoring.adjust(students, adjust)
     else:
         changes = scoring.enter(students, score_log.EXCUSED if excuse else value)
     if dry_run:
@@ -101,18 +108,39 @@ class _Scoring:
         value = None if entry is None else score_sheet.parse_score(entry, self._scale)
         if entry is not None and value is None:
             raise CourseError(_("The score is blank. To remove a score, use --clear."))
-        students = dict.fromkeys(self._class_list.find({}, name)[0] for name in names)
+        return self._save([scores.Request(student, value, self._reason) for student in self._find(names)])
+
+    def adjust(self, names: Sequence[str], text: str) -> list[score_log.Change]:
+        """Give each student the same adjustment, which replaces any earlier one."""
+        number_text = text.strip().replace(",", ".").replace("−", "-")
+        if not re.fullmatch(r"[+-]?\d{1,6}(\.\d{1,2})?", number_text, re.ASCII):
+            raise CourseError(_("--adjust needs points such as +5 or -2.5, but found {value!r}.", value=text[:50]))
+        points = float(number_text)
+        return self._save(
+            [scores.Request(name, points, self._reason, is_adjustment=True) for name in self._find(names)]
+        )
+
+    def _find(self, names: Sequence[str]) -> list[str]:
+        students = list(dict.fromkeys(self._class_list.find({}, name)[0] for name in names))
         for student in students:
             grading_state._require_enrolled(self._course, student)
-        requests = [scores.Request(student, value, self._reason) for student in students]
+        return students
+
+    def _save(self, requests: Sequence[scores.Request]) -> list[score_log.Change]:
         changes = scores.enter(self._course, self._rows, requests, self._by)
-        rows = dict(self._rows)
-        if value is None:  # a notebook that counts again may get its free late days back
-            for student, grade in grades.read(self._course, self._assignment).of(self._assignment).items():
-                rows[student] = {**rows.get(student, {}), "notebook": grade.notebook.row}
-        results = {change.student: scores.describe(change, rows[change.student]) for change in changes}
-        for student in students:
-            echo(results.get(student) or _("{student}: nothing to change.", student=student))
+        results = {}
+        # A notebook that counts has a new penalty, and may get its free late days back.
+        current = grades.read(self._course, self._assignment).of(self._assignment)
+        for change in changes:
+            before, after = self._rows[change.student], current[change.student]
+            if change.is_adjustment:
+                results[change.student] = f"{change.student}: {after}."
+            elif change.new is None:
+                results[change.student] = scores.describe(change, {**before, "notebook": after.row})
+            else:
+                results[change.student] = scores.describe(change, before)
+        for request in requests:
+            echo(results.get(request.student) or _("{student}: nothing to change.", student=request.student))
         return changes
 
     def import_sheet(

@@ -1,7 +1,8 @@
-"""Applies the scores and excusals from `faultlab score` to the rows of `status.rows`.
+"""Applies the scores, excusals, and adjustments from `faultlab score` to the rows of `status.rows`.
 
-They're kept outside the gradebook, so regrading can't touch them. Apply them last, because late penalties are for
-notebooks only. A row that has one gains `entered` (the change) and `notebook` (the original row).
+They're kept outside the gradebook, so regrading can't touch them, and a student has at most one for each assignment.
+An adjustment goes in before the late penalty, and its row gains `adjusted` (the change). The others go in last, since
+they have no penalty, and their row gains `entered` (the change) and `notebook` (the original row).
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -14,12 +15,21 @@ from autograder.grades.score_log import EXCUSED, Change
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Row
 from autograder.submissions.student_ids import key
-from faultlab.i18n import N_, _, number
+from faultlab.i18n import _, number
 
 Entries = Mapping[tuple[str, str], Change]  # by assignment and normalized student ID
 
 
 def read(grading: Path) -> Entries:
+    return overrides(read_all(grading))
+
+
+def overrides(entries: Entries) -> Entries:
+    """Return the entries that replace a grade, which leaves out adjustments."""
+    return {pair: entry for pair, entry in entries.items() if not entry.is_adjustment}
+
+
+def read_all(grading: Path) -> Entries:
     path = grading / score_log.ENTERED
     try:
         stat = path.stat()
@@ -45,6 +55,22 @@ def class_list(rows: Iterable[Row], students: Iterable[Any], grading: Path) -> d
     people: dict[str, Row] = {entry.id: {name: getattr(entry, name) for name in status._NAMES} for entry in students}
     people |= {row["student_id"]: row for row in rows}
     return {student: names for student, names in sorted(people.items()) if key(student) not in dropped}
+
+
+def adjust(row: Row, entries: Entries) -> Row:
+    """Add any adjustment to a notebook's score, as far as its cells have room for it."""
+    entry = entries.get((row["assignment"], key(row["student_id"])))
+    if not (entry and entry.is_adjustment) or row["raw_score"] is None:
+        return row
+    wanted = float(entry.new or 0) * row["max_score"] / entry.points  # rescaled if the notebook's points have changed
+    room = sum(final_grade.room_in(part, wanted) for part in row["parts"])
+    points = max(-room, min(room, wanted))
+    raw_score = row["raw_score"] + points
+    # The penalty keeps its share of the score.
+    penalty = row["late_submission_penalty"] * raw_score / row["raw_score"] if row["raw_score"] else 0.0
+    parts = [*row["parts"], status.Part(final_grade.ADJUSTMENT, points, points=0.0, waits=False)]
+    scores = {"raw_score": raw_score, "late_submission_penalty": penalty, "score": max(0.0, raw_score - penalty)}
+    return {**row, **scores, "parts": parts, "adjusted": entry}
 
 
 def apply(rows: Sequence[Row], people: Mapping[str, Row], entries: Entries, syllabus: Syllabus) -> list[dict[str, Any]]:
@@ -94,12 +120,19 @@ def notebook_state(row: Row) -> str:
     """Return a fingerprint that changes when the student resubmits or a grader changes the notebook's score."""
     if row["status"] == status.NOT_SUBMITTED:
         return ""
-    score = "" if row["raw_score"] is None else round(float(row["raw_score"]), 2)
+    score = "" if row["raw_score"] is None else round(float(row["raw_score"] - text.adjustment_of(row)), 2)
     return f"{row['status']}|{row['timestamp'] or ''}|{score}"
 
 
 def remarks_of(row: Row) -> str:
-    """`text.remarks_of` for a row that may have an entered score."""
+    """`text.remarks_of` for a row that may have an entered score or a doubt."""
+    if "doubt" not in row:
+        return _usual_remarks(row)
+    usual = "" if row["status"] == status.NOT_SUBMITTED else _usual_remarks(row)
+    return "; ".join(filter(None, [usual, row["doubt"].reason]))
+
+
+def _usual_remarks(row: Row) -> str:
     if row["status"] == EXCUSED:
         return _("excused")
     if row.get("is_exam"):
@@ -124,27 +157,9 @@ def shown(value: score_log.Value, points: float) -> str:
     return _("{score} of {points}", score=number(value, 2), points=number(points, 2))
 
 
-def warnings(rows: Sequence[Row], entries: Entries, syllabus: Syllabus) -> list[str]:
-    """Warn staff about entered scores whose notebook or maximum has changed, or whose exam has been removed."""
-    notes = []
-    for row in rows:
-        if "entered" not in row:
-            continue
-        entry, name = row["entered"], row["assignment"]
-        # An excusal isn't a judgment of the notebook, which may even be a teammate's.
-        if entry.new != EXCUSED and notebook_state(row["notebook"]) not in ("", entry.notebook_state):
-            message = N_(
-                "{student}'s notebook for {name} has changed to {score}, but your earlier entry ({entry}) still "
-                "counts. Enter it again to confirm it, or run `faultlab score {name} --student {student} --clear`."
-            )
-            values = {"score": text.score_of(row["notebook"]), "entry": shown(entry.new, entry.points)}
-            notes.append(_(message, student=row["student_id"], name=name, **values))
-        if row.get("is_exam") and row["score"] is not None and entry.points != row["max_score"]:
-            message = N_(
-                "Scores for {name} were entered out of {old}, but now count out of {new}. Enter them again to confirm."
-            )
-            notes.append(_(message, name=name, old=number(entry.points, 2), new=number(row["max_score"], 2)))
-    for (name, _student), entry in entries.items():
-        if entry.is_exam and name not in syllabus.scheme.cores:
-            notes.append(_("The scores for {name} don't count, because it's no longer in course.toml.", name=name))
-    return list(dict.fromkeys(notes))
+def removed_exams(entries: Entries, syllabus: Syllabus) -> list[str]:
+    """Warn staff about entered scores for an exam that isn't in the course anymore."""
+    names = {entry.assignment for entry in entries.values() if entry.is_exam} - syllabus.scheme.cores.keys()
+    return [
+        _("The scores for {name} don't count, because it's no longer in course.toml.", name=n) for n in sorted(names)
+    ]

@@ -1,6 +1,7 @@
 """Computes the course grade from the chapter exercises and the capstone, area by area.
 
 1. A chapter exercise earns its full weight at 80 of its 100 points (its *core*), and is prorated below that.
+   A late penalty then takes the same fraction of that credit as it took of the score.
 2. The capstone is one assignment that spans all areas. The prefix of a cell's ID names its area, and each area's weight
    is prorated by the score of those cells.
 3. Ungraded work isn't a zero. Its points are `waiting` if it was submitted, and `open` if it wasn't.
@@ -11,16 +12,15 @@
 8. With `drop_lowest`, the assignments that hurt a student most are dropped, and the other droppable ones share their
    weight. Missing and ungraded work counts as 0 in that choice, which is made again whenever a score changes.
 
-Each contribution is rounded half up to a tenth of a point before it's added, so the displayed numbers add up.
+Nothing is rounded until the end, when the total and each of its parts are rounded half up to a tenth of a point.
 
 These are the defaults. `course.toml` can change them, which gives the course a different `Scheme`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from fractions import Fraction
 from math import floor
 from typing import Any, NamedTuple
 
@@ -35,12 +35,7 @@ POINTS = 100
 CORE = 0.8  # the fraction of a chapter exercise's score that earns its full weight (rule 1)
 CAPSTONE = "capstone-banking"
 LEDGER = "capstone-ledger"
-
-
-def _round_weight(points: float) -> float:
-    """Round to a tenth. Whole numbers become ints, which print without a decimal point."""
-    rounded = round(points, 1)
-    return int(rounded) if rounded == int(rounded) else rounded
+ADJUSTMENT = "staff adjustment"  # the name of the `Part` that `faultlab score --adjust` adds
 
 
 @dataclass(frozen=True)
@@ -59,7 +54,7 @@ class Area:
 
     @property
     def points(self) -> float:
-        return _round_weight(self.task_points + sum(self.exercises.values()))
+        return self.task_points + sum(self.exercises.values())
 
 
 AREAS = (
@@ -90,8 +85,6 @@ class Scheme:
     cores: Mapping[str, float]
     pass_mark: float
     bonus: float
-    # Before rounding, so that equal weights stay equal after an excusal.
-    _weights: Mapping[str, Weight] = field(default_factory=dict, compare=False, repr=False)
     _drop_lowest: int = field(default=0, repr=False)
     _droppable: frozenset[str] = field(default=frozenset(), repr=False)
 
@@ -101,20 +94,20 @@ class Scheme:
     def worth(self, exercise: str) -> float:
         """Return the most that an exercise can add to the course grade, not counting the capstone's optional work."""
         if exercise == CAPSTONE:
-            return _round_weight(sum(area.task_points for area in self.areas if area.key != BONUS.key))
+            return sum(area.task_points for area in self.areas if area.key != BONUS.key)
         return sum(area.exercises.get(exercise, 0) + area.extra_credit.get(exercise, 0) for area in self.areas)
 
     def is_extra(self, exercise: str) -> bool:
         return any(exercise in area.extra_credit for area in self.areas)
 
+    def weights(self) -> dict[str, Weight]:
+        return {name: Weight(self.worth(name), core, self.is_extra(name)) for name, core in self.cores.items()}
+
     def _without(self, excused: set[str]) -> Scheme:
         """Return the scheme for a student with these excusals. It has no areas if nothing that counts is left."""
         if excused.isdisjoint(self.cores):
             return self
-        weights = self._weights or {
-            name: Weight(self.worth(name), core, self.is_extra(name)) for name, core in self.cores.items()
-        }
-        remaining = {name: weight for name, weight in weights.items() if name not in excused}
+        remaining = {name: weight for name, weight in self.weights().items() if name not in excused}
         if not any(weight.points for weight in remaining.values() if not weight.is_extra):
             return Scheme(areas=(), cores={}, pass_mark=self.pass_mark, bonus=0)
         return scheme_of(remaining, self.pass_mark, self.bonus)
@@ -125,7 +118,7 @@ class Scheme:
             return self
         kept = {name: weight for name, weight in droppable.items() if name not in dropped}
         points = {name: self.worth(name) for name in self.cores if name not in dropped}
-        points |= _apportion(kept, sum(map(self.worth, droppable)))
+        points |= _scaled(kept, sum(map(self.worth, droppable)))
         weights = {name: Weight(value, self.cores[name], self.is_extra(name)) for name, value in points.items()}
         return scheme_of(weights, self.pass_mark, self.bonus)
 
@@ -149,34 +142,27 @@ class Weight(NamedTuple):
 def scheme_of(weights: Mapping[str, Weight], pass_mark: float, max_bonus: float) -> Scheme:
     """Build the scheme for a course with these assignments. Areas without points are left out."""
     names = [name for name in EXERCISES if name in weights] + [name for name in weights if name not in EXERCISES]
-    points = _apportion({name: weights[name].points for name in names if not weights[name].is_extra}, POINTS)
+    points = _scaled({name: weights[name].points for name in names if not weights[name].is_extra}, POINTS)
     capstone_points = points.pop(CAPSTONE, 0)
-    task_points = _apportion({area.key: area.task_points for area in AREAS if area is not BONUS}, capstone_points)
+    task_points = _scaled({area.key: area.task_points for area in AREAS if area is not BONUS}, capstone_points)
     areas = []
     for area in AREAS[:-1]:  # all but BONUS
         exercises = {name: points.pop(name) for name in area.exercises if name in points}
         areas.append(replace(area, task_points=task_points[area.key], exercises=exercises))
     areas.append(replace(_OTHER, exercises=points))  # the assignments that no area has claimed
     areas = [area for area in areas if area.points]
-    extra = {name: _round_weight(min(weights[name].points, max_bonus)) for name in names if weights[name].is_extra}
+    extra = {name: min(weights[name].points, max_bonus) for name in names if weights[name].is_extra}
     optional_points = BONUS.task_points if CAPSTONE in weights else 0
-    bonus = _round_weight(min(max_bonus, optional_points + sum(extra.values())))
+    bonus = min(max_bonus, optional_points + sum(extra.values()))
     if bonus:
         areas.append(replace(BONUS, task_points=optional_points, extra_credit=extra))
     cores = {name: weights[name].core for name in names}
-    return Scheme(tuple(areas), cores, pass_mark=pass_mark, bonus=bonus, _weights=weights)
+    return Scheme(tuple(areas), cores, pass_mark=pass_mark, bonus=bonus)
 
 
-def _apportion(weights: Mapping[str, float], total: float) -> dict[str, float]:
-    """Split `total` into tenths by the largest remainder method, so that the parts add up to exactly `total`."""
-    total_weight = sum(map(Fraction, weights.values()))
-    total_tenths = round(total * 10)
-    exact = {name: Fraction(weight) * total_tenths / total_weight for name, weight in weights.items()}
-    tenths = {name: floor(quota) for name, quota in exact.items()}
-    largest_remainder_first = sorted(exact, key=lambda name: tenths[name] - exact[name])
-    for name in largest_remainder_first[: total_tenths - sum(tenths.values())]:
-        tenths[name] += 1
-    return {name: _round_weight(count / 10) for name, count in tenths.items()}
+def _scaled(weights: Mapping[str, float], total: float) -> dict[str, float]:
+    total_weight = sum(weights.values())
+    return {name: weight * total / total_weight for name, weight in weights.items()}
 
 
 @dataclass(frozen=True)
@@ -190,29 +176,27 @@ class Points:
     open: float = 0.0
 
     def __add__(self, other: Points) -> Points:
-        sums = (self.earned + other.earned, self.waiting + other.waiting, self.open + other.open)
-        return Points(*(round(points, 1) for points in sums))
+        return Points(self.earned + other.earned, self.waiting + other.waiting, self.open + other.open)
 
     @property
     def possible(self) -> float:
-        return round(self.earned + self.waiting + self.open, 1)
+        return self.earned + self.waiting + self.open
+
+    def rounded(self) -> Points:
+        earned, if_graded, possible = map(round_half_up, (self.earned, self.earned + self.waiting, self.possible))
+        return Points(earned, waiting=round(if_graded - earned, 1), open=round(possible - if_graded, 1))
 
 
 @dataclass(frozen=True)
 class Block:
     """One student's course grade, by area and by exercise."""
 
+    total: Points
     areas: dict[str, Points]
     exercises: dict[str, Points]
     scheme: Scheme = DEFAULT
     _dropped: frozenset[str] = field(default=frozenset(), repr=False)
-    # What the total could gain beyond the areas' own points, because new scores can change what's dropped.
-    _from_dropped: Points = field(default=Points(), repr=False)
     _may_fall: bool = field(default=False, repr=False, compare=False)
-
-    @property
-    def total(self) -> Points:
-        return sum(self.areas.values(), self._from_dropped)
 
     @property
     def _is_excused(self) -> bool:
@@ -223,31 +207,33 @@ class Block:
     def passed(self) -> bool:
         return self.total.earned >= self.scheme.pass_mark
 
-    @property
-    def missing(self) -> float:
-        return max(0.0, round(self.scheme.pass_mark - self.total.earned, 6))
-
 
 def block_of(rows: Iterable[Mapping[str, Any]], scheme: Scheme = DEFAULT) -> Block:
     """Compute the course grade from one student's `status.rows`."""
     row_by_name = {row["assignment"]: row for row in rows}
     own = scheme._without({name for name, row in row_by_name.items() if row["status"] == EXCUSED})
-    if not scheme._drop_lowest:
-        return _add_up(row_by_name, own, listed=scheme)
-    weights = {name: scheme._weights[name].points for name in own.cores if name in scheme._droppable}
-    credits = {name: _credits(row_by_name.get(name), own.cores[name]) for name in weights}
+    block = _with_drops(row_by_name, own, scheme) if scheme._drop_lowest else _add_up(row_by_name, own, listed=scheme)
+    areas = {key: points.rounded() for key, points in block.areas.items()}
+    exercises = {name: points.rounded() for name, points in block.exercises.items()}
+    return replace(block, total=block.total.rounded(), areas=areas, exercises=exercises)
+
+
+def _with_drops(row_by_name: Mapping[str, Mapping[str, Any]], own: Scheme, scheme: Scheme) -> Block:
+    weights = {name: scheme.worth(name) for name in own.cores if name in scheme._droppable}
+    credits = {name: credits_of(row_by_name.get(name), own.cores[name]) for name in weights}
 
     def after_dropping(assumed: Mapping[str, float]) -> Block:
         dropped = lowest_scores.choose(weights, assumed, scheme._drop_lowest)
         return replace(_add_up(row_by_name, own._dropping(dropped, weights), listed=scheme), _dropped=dropped)
 
     block = after_dropping({name: credit.earned for name, credit in credits.items()})
+    # New scores can change what's dropped, so the total may gain more than its parts could.
     if_graded = after_dropping({name: credit.if_graded for name, credit in credits.items()}).total
     if_submitted = after_dropping({name: credit.if_submitted for name, credit in credits.items()}).total
     now = block.total
     waiting = max(now.waiting, if_graded.earned + if_graded.waiting - now.earned)
     still_open = max(0.0, if_submitted.possible - now.earned - waiting)
-    return replace(block, _from_dropped=Points() + Points(waiting=waiting - now.waiting, open=still_open - now.open))
+    return replace(block, total=Points(now.earned, waiting, still_open))
 
 
 def _add_up(row_by_name: Mapping[str, Mapping[str, Any]], scheme: Scheme, listed: Scheme) -> Block:
@@ -268,28 +254,28 @@ def _add_up(row_by_name: Mapping[str, Mapping[str, Any]], scheme: Scheme, listed
         for name, points in by_exercise.items():
             exercises[name] += points
     weighted = [row for name, row in row_by_name.items() if name in listed.cores and listed.worth(name)]
-    return Block(areas, exercises, scheme, _may_fall=any(map(_may_fall, weighted)))
+    return Block(sum(areas.values(), Points()), areas, exercises, scheme, _may_fall=any(map(_may_fall, weighted)))
 
 
 def _may_fall(row: Mapping[str, Any]) -> bool:
-    """Whether grading could take away points or free late days that count now."""
-    if row.get("waits_for"):
-        return True
+    """Whether settling this grade could take away points that count now."""
     if not row.get("score"):
         return False
-    return row["status"] == OUTDATED or any(part.waits and part.score for part in row.get("parts", ()))
+    return (
+        "doubt" in row or row["status"] == OUTDATED or any(part.waits and part.score for part in row.get("parts", ()))
+    )
 
 
 def _capped(points: Points, cap: float) -> Points:
     """Fill the cap with earned points first, then with those awaiting grading."""
     earned = min(points.earned, cap)
-    waiting = min(points.waiting, round(cap - earned, 1))
-    return Points(float(earned), float(waiting), float(min(points.open, round(cap - earned - waiting, 1))))
+    waiting = min(points.waiting, cap - earned)
+    return Points(earned, waiting, min(points.open, cap - earned - waiting))
 
 
 def _course_points(row: Mapping[str, Any] | None, weight: float, core: float, task: str = "") -> Points:
     """Convert the score of the cells whose IDs start with `task` to course points, out of `weight`."""
-    earned, if_graded, if_submitted = (_round_half_up(credit * weight) for credit in _credits(row, core, task))
+    earned, if_graded, if_submitted = (credit * weight for credit in credits_of(row, core, task))
     return Points(earned, waiting=if_graded - earned, open=if_submitted - if_graded)
 
 
@@ -301,28 +287,47 @@ class _Credits(NamedTuple):
     if_submitted: float
 
 
-def _credits(row: Mapping[str, Any] | None, core: float, task: str = "") -> _Credits:
-    if row is None or row["status"] == NOT_SUBMITTED:
+def credits_of(row: Mapping[str, Any] | None, core: float, task: str = "") -> _Credits:
+    if row is None or (row["status"] == NOT_SUBMITTED and "doubt" not in row):
         return _Credits(0.0, 0.0, 1.0)
-    if row["status"] in (NOT_GRADED, NOT_COLLECTED):
+    if row["status"] in (NOT_SUBMITTED, NOT_GRADED, NOT_COLLECTED):
         return _Credits(0.0, 1.0, 1.0)
     # Points that are still to be graded will be penalized too. What an nbgrader plugin would deduct is unknown.
     after_penalty = 1 - (row.get("late_charge") or LateCharge()).percent / 100
     if row["status"] == UNGRADABLE:
-        best = _credit(after_penalty, core)
-        return _Credits(0.0, best, best)
-    parts = _parts_of(row["parts"], task)
+        return _Credits(0.0, after_penalty, after_penalty)
+    parts = _parts_of(_spread_adjustment(row["parts"]), task)
     max_score = sum(part.points for part in parts)
     if not max_score:
         return _Credits(0.0, 0.0, 0.0)
     # A late penalty applies to the whole assignment, so each area loses the same fraction of its score.
     raw_total = sum(part.score for part in row["parts"])
     fraction_kept = row["score"] / raw_total if raw_total else 1.0
-    score = sum(part.score for part in parts) * fraction_kept
-    ungraded = sum(max(0.0, part.points - part.score) for part in parts if part.waits) * after_penalty
-    # A newer submission could still earn everything.
-    best = 1.0 if row["status"] == OUTDATED else _credit((score + ungraded) / max_score, core)
-    return _Credits(_credit(score / max_score, core), best, best)
+    score = sum(part.score for part in parts)
+    ungraded = sum(max(0.0, part.points - part.score) for part in parts if part.waits)
+    credit = _credit(score / max_score, core)
+    earned = credit * fraction_kept
+    best = earned + (_credit((score + ungraded) / max_score, core) - credit) * after_penalty
+    if row["status"] == OUTDATED or ("doubt" in row and row["doubt"].cause.may_rise):
+        best = 1.0
+    return _Credits(earned, best, best)
+
+
+def room_in(part: Part, adjustment: float) -> float:
+    """Return how much of an adjustment a cell can take. Added points never go to the capstone's optional work."""
+    if adjustment < 0:
+        return part.score
+    return 0.0 if part.name.startswith(BONUS.task) else max(0.0, part.points - part.score)
+
+
+def _spread_adjustment(parts: Sequence[Part]) -> list[Part]:
+    """Share an adjustment among the cells that have room for it, so that a full area doesn't waste any."""
+    cells = [part for part in parts if part.name != ADJUSTMENT]
+    adjustment = sum(part.score for part in parts if part.name == ADJUSTMENT)
+    room = sum(room_in(cell, adjustment) for cell in cells)
+    if not (adjustment and room):
+        return cells
+    return [cell._replace(score=cell.score + adjustment * room_in(cell, adjustment) / room) for cell in cells]
 
 
 def _parts_of(parts: Iterable[Part], task: str) -> list[Part]:
@@ -343,6 +348,6 @@ def _credit(fraction: float, core: float) -> float:
     return max(0.0, min(1.0, fraction / core))
 
 
-def _round_half_up(points: float) -> float:
+def round_half_up(points: float) -> float:
     # The 1e-6 absorbs floating-point error: depending on the order of the cells, 3.75 can be 3.7499999999999996.
     return floor(points * 10 + 0.5 + 1e-6) / 10

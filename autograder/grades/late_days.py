@@ -12,7 +12,7 @@ import datetime
 from collections import defaultdict
 from collections.abc import Container, Sequence
 
-from autograder.grades import status
+from autograder.grades import status, waiting
 from autograder.grades.late_charge import LateCharge
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Row
@@ -47,18 +47,19 @@ def charge(rows: Sequence[Row], syllabus: Syllabus, entered: Container[tuple[str
 
 
 def mark_unsettled(rows: Sequence[Row], unregistered: Sequence[Row], syllabus: Syllabus) -> list[Row]:
-    """Set `waits_for` on each late row whose free days could change once the student's other work is autograded."""
-    ungraded = defaultdict(list)
+    """Give a `doubt` to each late row whose free days could change once the student's other work is settled."""
+    unsettled = defaultdict(list)
     for row in [*rows, *unregistered]:
-        if row["status"] in _TIME_UNKNOWN and syllabus._free_days_limits.get(row["assignment"]) and row["duedate"]:
-            ungraded[row["student_id"]].append(row)
+        may_move = row["status"] in _TIME_UNKNOWN or ("doubt" in row and row["doubt"].cause in waiting.ABOUT_TIME)
+        if may_move and syllabus._free_days_limits.get(row["assignment"]) and row["duedate"]:
+            unsettled[row["student_id"]].append(row)
     marked = []
     for row in rows:
         rivals = []
         if any(row.get("late_charge") or ()) and syllabus._free_days_limits.get(row["assignment"]):
-            for other in ungraded[row["student_id"]]:
+            for other in unsettled[row["student_id"]]:
                 deadline = other["duedate"] + (other["extension"] or datetime.timedelta())
                 if other is not row and deadline < row["timestamp"]:  # it could be both late and earlier
                     rivals.append(other["assignment"])
-        marked.append({**row, "waits_for": min(rivals)} if rivals else row)
+        marked.append({"doubt": waiting.Wait(waiting.FREE_DAYS, min(rivals)), **row} if rivals else row)
     return marked

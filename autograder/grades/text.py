@@ -5,6 +5,7 @@ import math
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from autograder.grades.final_grade import ADJUSTMENT
 from autograder.grades.status import GRADED, STATUSES
 from faultlab.formatting import calendar_duration
 from faultlab.i18n import _, number
@@ -35,15 +36,23 @@ def remarks_of(row: Row) -> str:
     if row["score"] is None:
         return status
     remarks = [] if row["status"] == GRADED else [status]
+    if adjustment := adjustment_of(row):
+        remarks.append(_("adjusted by {points}", points=signed(adjustment)))
     if row.get("late"):
         remarks.append(_("{time} late", time=row.get("late_span") or span(row["late"])))
     if (charge := row.get("late_charge")) and charge.free_days:
         remarks.append(_("free late days used: {days}", days=charge.free_days))
     if row.get("late_submission_penalty"):
         remarks.append(_("penalty: {points}", points=number(row["late_submission_penalty"], 2)))
-    if row.get("waits_for"):
-        remarks.append(_("free late days may change once {name} is graded", name=row["waits_for"]))
     return "; ".join(remarks)
+
+
+def adjustment_of(row: Row) -> float:
+    return float(sum(part.score for part in row.get("parts", ()) if part.name == ADJUSTMENT))
+
+
+def signed(points: float) -> str:
+    return f"+{number(points, 2)}" if points > 0 else number(points, 2)
 
 
 def span(time: datetime.timedelta) -> str:

@@ -1,51 +1,35 @@
 """The plugin for `nbgrader export`. It renders the grade record (`grades/record.py`)."""
 
 import csv
+from collections.abc import Sequence
 from pathlib import Path
 
 from nbgrader.api import Gradebook
 from nbgrader.plugins import CsvExportPlugin
 
 from autograder.grades import compute, enrollment, syllabus, syllabus_dates
-from autograder.grades.status import Folders, as_text
+from autograder.grades.record import EXPORTED, Grade
+from autograder.grades.status import Folders
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.grades.text import Row
 from faultlab.atomic import output_path
 from faultlab.i18n import _
 
 
 class StatusExport(CsvExportPlugin):
-    """nbgrader's CSV export, plus a `status` column. A missing grade is exported as an empty score rather than 0."""
-
-    KEYS = (
-        "assignment",
-        "duedate",
-        "timestamp",
-        "student_id",
-        "last_name",
-        "first_name",
-        "email",
-        "raw_score",
-        "late_submission_penalty",
-        "score",
-        "max_score",
-        "status",
-    )
+    """nbgrader's CSV export, plus a `status` column. A grade that's missing or waiting has an empty score."""
 
     def export(self, gradebook: Gradebook) -> None:
         path = self.to or "grades.csv"
         self.log.info("Exporting grades to %s", path)
         students = set(map(str, self.student))
-        exported = self._rows(gradebook, assignments=set(map(str, self.assignment)))
+        grades = self._grades(gradebook, assignments=set(map(str, self.assignment)))
         with output_path(path) as temporary, open(temporary, "w", encoding="utf-8", newline="") as file:
-            writer = csv.DictWriter(file, self.KEYS)
-            writer.writeheader()
-            for row in exported:
-                if not students or row["student_id"] in students:
-                    writer.writerow({key: as_text(row[key]) for key in self.KEYS if row[key] is not None})
+            writer = csv.writer(file)
+            writer.writerow(EXPORTED)
+            writer.writerows(grade.exported() for grade in grades if not students or grade.student in students)
 
-    def _rows(self, gradebook: Gradebook, assignments: set[str]) -> list[Row]:
-        """Return the rows for `assignments` (all, if empty) with `course.toml` applied. Exits if any is outdated."""
+    def _grades(self, gradebook: Gradebook, assignments: set[str]) -> Sequence[Grade]:
+        """Return the grades for `assignments` (all, if empty) with `course.toml` applied. Exits if any is outdated."""
         # Under nbgrader's command line, `coursedir.config` doesn't have our settings.
         folders = Folders(self.config)
         grading = Path(folders.root, "grading")
@@ -61,4 +45,4 @@ class StatusExport(CsvExportPlugin):
             self.log.warning("%s", warning)
         if dropped:
             self.log.warning("%s", _("Left out dropped students: {names}.", names=", ".join(dropped)))
-        return record.rows
+        return record.grades

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 
 from autograder.decoding import decode, encoding_of
-from autograder.lms.exports.exporting import _cell
+from autograder.lms.exports.cells import text_cell
 from autograder.lms.imports import score_sheet
 from autograder.workflow.course import CourseError
 from faultlab.atomic import atomic_write
@@ -40,7 +40,7 @@ def add_students(path: Path, names: Mapping[str, str], students: score_sheet.Cla
 def _create(path: Path, names: Mapping[str, str]) -> None:
     # The header states the maximum, so the import can reject a course.toml that disagrees.
     rows = [["student_id", "name", f"score (out of {POINTS})", "reason"]]
-    rows += [[_cell(student), _cell(name), "", ""] for student, name in names.items()]
+    rows += [[text_cell(student), text_cell(name), "", ""] for student, name in names.items()]
     separator = ";" if language() == "ru" else ","
     atomic_write(path, _csv(rows, separator, "\r\n").encode(EXCEL_UTF8, "replace"))
 
@@ -48,9 +48,9 @@ def _create(path: Path, names: Mapping[str, str]) -> None:
 def _row(listing: score_sheet.Listing, student: str, name: str) -> list[str]:
     row = [""] * listing.width
     if listing.name_column is not None:
-        row[listing.name_column] = _cell(name)
+        row[listing.name_column] = text_cell(name)
     # With no column for IDs, the ID replaces the name, which two students can share.
-    row[listing.id_column] = _cell(student)
+    row[listing.id_column] = text_cell(student)
     return row
 
 

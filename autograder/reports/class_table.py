@@ -1,23 +1,26 @@
 """The class's table in `faultlab progress`: a row for each student, and a column for each assignment."""
 
-from collections import defaultdict
 from collections.abc import Sequence
 
-from autograder.grades import final_grade, status
+from autograder.grades import final_grade
 from autograder.grades.record import ClassGrades, Grade, StudentGrades
 from autograder.grades.text import Cells, aligned
 from faultlab.i18n import N_, _, ngettext, number
 
 _FULL_TITLES_MAX = 4  # with more columns than this, a chapter's exercise goes by its number
-_MARKS = {"*": N_("not final"), "!": N_("late penalty"), "=": N_("entered by staff"), "~": N_("dropped from the total")}
+_MARKS = {
+    "*": N_("not final"),
+    "!": N_("late penalty"),
+    "=": N_("entered or adjusted by staff"),
+    "~": N_("dropped from the total"),
+}
 
 
 def render(record: ClassGrades) -> str:
     students = record.students
     maximums = {grade.assignment: grade.max_score for grade in [*record.unregistered, *record.grades]}
-    names = [name for name in record.scheme.cores if name in maximums]
-    has_total = bool(names)
-    names += sorted(maximums.keys() - set(names))
+    names = record.assignments
+    has_total = any(name in record.scheme.cores for name in names)
     # A single assignment leaves room for its remarks in full.
     is_detailed = len(names) == 1
 
@@ -41,7 +44,6 @@ def render(record: ClassGrades) -> str:
     lines = [aligned(rows, "".join(side for side, _cells in columns))]
     if used_marks:
         lines += ["", "   ".join(f"{mark} {_(meaning)}" for mark, meaning in _MARKS.items() if mark in used_marks)]
-        lines += _waiting_lines(record)
         lines.append(_("For one student's details, run `faultlab progress --student ID`."))
     return "\n".join(lines)
 
@@ -50,10 +52,11 @@ def full_name(student: StudentGrades) -> str:
     return " ".join(f"{student.first_name} {student.last_name}".split())
 
 
-def total_remarks(course: final_grade.Block) -> list[str]:
+def _total_remarks(student: StudentGrades) -> list[str]:
+    course = student.course
     remarks = []
-    if course._may_fall:
-        remarks.append(_("grading may lower the total"))
+    if not student.is_final:
+        remarks.append(_("not final"))
     elif course.passed:
         remarks.append(_("course passed"))
     if waiting := course.total.waiting:
@@ -84,7 +87,7 @@ def _marks(student: StudentGrades, name: str) -> str:
     if grade := student.grades.get(name):
         marks += "*" if grade.is_waiting else ""
         marks += "!" if grade.penalty else ""
-        marks += "=" if grade.entry and not (grade.is_exam or grade.is_excused) else ""
+        marks += "=" if grade.adjustment or (grade.entry and not (grade.is_exam or grade.is_excused)) else ""
     return marks + ("~" if name in student.course._dropped else "")
 
 
@@ -95,17 +98,5 @@ def _total(student: StudentGrades) -> str:
 def _remarks(student: StudentGrades, is_detailed: bool, has_total: bool) -> str:
     remarks = [grade.remarks for grade in student.grades.values()] if is_detailed else []
     if has_total:
-        remarks += total_remarks(student.course)
+        remarks += _total_remarks(student)
     return "; ".join(filter(None, remarks))
-
-
-def _waiting_lines(record: ClassGrades) -> list[str]:
-    """Say what each grade that isn't final is waiting for."""
-    students = defaultdict(list)
-    for grade in [*record.grades, *record.unregistered]:
-        if grade.is_waiting:
-            reason = _(status.STATUSES[grade.status])
-            if grade.status == status.GRADED:
-                reason = _("free late days may change once {name} is graded", name=grade.waits_for)
-            students[grade.assignment, reason].append(grade.student)
-    return [f"{name} ({reason}): {', '.join(ids)}" for (name, reason), ids in sorted(students.items())]

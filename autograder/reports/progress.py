@@ -4,18 +4,17 @@
 import nbgrader or run a learner's code. For exercises that haven't been submitted, `last_run` reads the saved results.
 """
 
-import csv
 import datetime
 import os
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from autograder.grades import final_grade, full_credit, syllabus_dates, timezones
+from autograder.grades import final_grade, syllabus_dates, timezones
 from autograder.grades import status as grade_status
 from autograder.grades.entered import remarks_of, score_of
-from autograder.grades.final_grade import DEFAULT, Points, Scheme
-from autograder.grades.record import ClassGrades
+from autograder.grades.final_grade import Points
+from autograder.grades.record import ClassGrades, waiting_lines
 from autograder.grades.score_log import login_name
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Cells, Row, aligned, points_of
@@ -25,7 +24,6 @@ from autograder.submissions.files import notebook_named
 from autograder.submissions.student_ids import Spellings
 from autograder.workflow import grades, scores
 from autograder.workflow.course import Course
-from faultlab.atomic import output_path
 from faultlab.i18n import N_, _, ngettext, number
 
 FIRST = "3.2-resilience"  # the recommended first chapter, as in the course's index
@@ -33,21 +31,20 @@ FIRST = "3.2-resilience"  # the recommended first chapter, as in the course's in
 FOR_THE_GRADER = (grade_status.NOT_GRADED, grade_status.NOT_COLLECTED, grade_status.OUTDATED)
 FOR_A_PERSON = (grade_status.UNGRADABLE, grade_status.WAITING, grade_status.PENDING)
 _REVIEW = N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Formgrader → Manual Grading.")
-_GRADE_ANSWERS = N_("Manual grading is needed for {names}. In JupyterLab, open Nbgrader → Grade Written Answers.")
 _SELF_ASSESS = N_("To score your written answers in {names}, use the Results sidebar in JupyterLab.")
 
 
 def summary(course: Course, student: str | None = None) -> str:
     """Return the output of `faultlab progress`: for `student`, for the only learner, or else for the whole class."""
-    record, notes = _read(course, student)
+    record, notes = _read(course)
     return "\n".join([_summary(course, record, student), *notes])
 
 
-def _read(course: Course, student: str | None = None) -> tuple[ClassGrades, list[str]]:
-    """Return the grades, and any warnings about the course or about `student`."""
+def _read(course: Course) -> tuple[ClassGrades, list[str]]:
+    """Return the grades, and any warnings about the course."""
     if course.role == "student":
         return scores.own_grades(course), []
-    record = grades.read(course, warn_about=student, with_practice=True)
+    record = grades.read(course, with_practice=True)
     notes = timezones.warnings(course.syllabus._timezone_name)
     if record.outdated:
         notes.append(syllabus_dates.outdated_note(record.outdated))
@@ -65,17 +62,21 @@ def _summary(course: Course, record: ClassGrades, student: str | None) -> str:
     if student is None and is_class:
         dues = {row["assignment"]: row["duedate"] for row in rows}
         heading = syllabus_summary.lines(course.syllabus, dues)
-        heading[-1:-1] = full_credit.policy_notes(course.syllabus)  # above the blank line
-        return "\n".join([*heading, _class_text(record)])
+        waiting = waiting_lines([*record.grades, *record.unregistered])
+        return "\n".join([*heading, _class_text(record), *([""] if waiting else []), *waiting])
     if student not in (None, *students):
         text = N_(
             "No grades found for student {student}. Run `faultlab progress` without --student to see everyone's grades."
         )
         return _(text, student=student)
     is_theirs = (len(students) < 2 and not is_staff) or student == spellings.of(login_name())
-    if not is_theirs:  # otherwise, `of_one` looks for this work itself
-        rows += [grade.row for grade in record.unregistered]
-    return str(of_one(course, [row for row in rows if student in (None, row["student_id"])], is_theirs))
+    if is_theirs:
+        return str(of_one(course, [row for row in rows if student in (None, row["student_id"])]))
+    own = [grade for grade in [*record.grades, *record.unregistered] if student in (None, grade.student)]
+    report = of_one(course, [grade.row for grade in own], is_theirs=False)
+    # An archived term's total is the stored one.
+    total = next(grades.course for grades in record.students if student in (None, grades.id))
+    return str(replace(report, grade=total, notes=waiting_lines(own)))
 
 
 def _class_text(record: ClassGrades) -> str:
@@ -85,7 +86,9 @@ def _class_text(record: ClassGrades) -> str:
     for student in record.students:
         if len(student.grades) > 1 or student.counted or class_table.full_name(student):
             return class_table.render(record)
-    return of_class(record.rows, record.scheme)
+    return aligned(
+        [(row["student_id"], row["assignment"], points_of(row), remarks_of(row)) for row in record.rows], "<<><"
+    )
 
 
 def _is_instructor(course: Course, students: set[str]) -> bool:
@@ -114,50 +117,6 @@ def _own_progress(course: Course) -> "Progress | Sorry":
     if hint := course.self_study_hint():
         notes.append(hint)
     return replace(of_one(course, own_rows, is_theirs=not is_staff), notes=notes)
-
-
-def of_class(rows: Sequence[Row], scheme: Scheme = DEFAULT) -> str:
-    """Format a table with a line for each student and assignment, followed by each student's course total."""
-    table = [(row["student_id"], row["assignment"], points_of(row), remarks_of(row)) for row in rows]
-    if any(row["assignment"] in scheme.cores for row in rows):
-        table += [(student, _("course total"), *_total(grade)) for student, grade in blocks(rows, scheme).items()]
-    return aligned(table, "<<><")
-
-
-def blocks(rows: Iterable[Row], scheme: Scheme = DEFAULT) -> dict[str, final_grade.Block]:
-    by_student: dict[str, list[Row]] = {}
-    for row in rows:
-        by_student.setdefault(row["student_id"], []).append(row)
-    return {student: final_grade.block_of(own_rows, scheme) for student, own_rows in sorted(by_student.items())}
-
-
-def _total(grade: final_grade.Block) -> tuple[str, str]:
-    if grade._is_excused:
-        return "", _("excused")
-    total = grade.total
-    score = _("{score} of {points}", score=number(total.earned, 1), points=final_grade.POINTS)
-    return score, "; ".join(class_table.total_remarks(grade))
-
-
-def _outcome(grade: final_grade.Block) -> str:
-    """Return the value for an export's `passed` column."""
-    if grade._is_excused:
-        return "excused"
-    return "yes" if grade.passed else "no"
-
-
-def write_blocks(rows: Sequence[Row], path: Path, scheme: Scheme = DEFAULT) -> None:
-    """Write each student's course grade as CSV. `not_graded` is the most that ungraded submissions could add."""
-    roster = {row["student_id"]: row for row in rows}
-    identity = ("student_id", "last_name", "first_name", "email")
-    with output_path(path) as temporary, temporary.open("w", encoding="utf-8", newline="") as file:
-        writer = csv.writer(file)
-        writer.writerow([*identity, *(area.key for area in scheme.areas), "total", "not_graded", "passed"])
-        for student, grade in blocks(rows, scheme).items():
-            counted = {area.key for area in grade.scheme.areas}
-            points = [grade.areas[area.key].earned if area.key in counted else None for area in scheme.areas]
-            result = [None if grade._is_excused else grade.total.earned, grade.total.waiting, _outcome(grade)]
-            writer.writerow([*(grade_status.as_text(roster[student][name]) for name in identity), *points, *result])
 
 
 @dataclass(frozen=True)
@@ -239,14 +198,13 @@ class Progress:
         if self.is_student:
             if names := self._with_status(FOR_A_PERSON + FOR_THE_GRADER):
                 steps.append(_("Waiting for your instructor to grade {names}.", names=", ".join(names)))
-        else:
+        elif self.is_theirs:
             if names := self._with_status([grade_status.UNGRADABLE, grade_status.WAITING]):
                 steps.append(_(_REVIEW, names=", ".join(names)))
             if names := self._with_status([grade_status.PENDING]):
-                text = _SELF_ASSESS if self.is_theirs else _GRADE_ANSWERS
-                steps.append(_(text, names=", ".join(names)))
+                steps.append(_(_SELF_ASSESS, names=", ".join(names)))
         if self.grade._may_fall:
-            steps.append(_("Grading the latest work may lower the total."))
+            steps.append(_("Some grades aren't final, so the total may still fall."))
         if self.is_theirs and (step := self.next_step()):
             steps.append(step)
         return [*steps, *self.notes]
@@ -381,6 +339,8 @@ def of_one(course: Course, rows: Iterable[Row], is_theirs: bool = True) -> Progr
     counted = syllabus.scheme.cores
     rows = [row for row in rows if syllabus._offers(row["assignment"], is_shared=course.role != "solo")]
     submitted = {row["assignment"]: row for row in rows if row["status"] != grade_status.NOT_SUBMITTED}
+    if not is_theirs:
+        submitted |= {row["assignment"]: row for row in rows if "doubt" in row}
     if is_theirs and not is_student:
         # An assignment isn't in the gradebook until it's first graded.
         folders = grade_status.Folders(course.config)

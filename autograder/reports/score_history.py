@@ -8,7 +8,7 @@ from typing import Any
 
 from autograder.grades import entered, score_log, status
 from autograder.grades.score_log import Change
-from autograder.grades.text import aligned
+from autograder.grades.text import aligned, signed
 from autograder.submissions import student_ids
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course
@@ -75,6 +75,9 @@ def _continues(run: Sequence[Change], change: Change) -> bool:
 
 
 def _change_text(change: Change) -> str:
+    if change.is_adjustment:
+        points = [signed(float(value or 0)) for value in (change.old, change.new)]
+        return _("adjusted by {points}", points=points[1] if change.old is None else " → ".join(points))
     new = entered.shown(change.new, change.points)
     if change.is_extra_credit and isinstance(change.new, int | float):
         new = number(change.new, 2)

@@ -12,9 +12,9 @@ from typing import Any
 
 from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignment
 
-from autograder.grades import calendar, compute, full_credit, status, submission_times, timezones
+from autograder.grades import calendar, compute, status, submission_times, timezones
 from autograder.grades.extensions import Extensions
-from autograder.grades.record import Grade
+from autograder.grades.record import Grade, waiting_lines
 from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
 from autograder.grades.syllabus_file import SyllabusError
@@ -25,7 +25,7 @@ from autograder.submissions.student_ids import Spellings
 from autograder.workflow import enrolled, grading_state, regrouping
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
-from faultlab.i18n import N_, _, ngettext
+from faultlab.i18n import N_, _
 
 UNITS = {"w": "weeks", "d": "days", "h": "hours", "m": "minutes"}
 PART = re.compile(r"\s*(\d{1,4})\s*([wdhm])\s*")  # one count and its unit, such as the "12h" in "1d 12h"
@@ -206,7 +206,6 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     yield _("{name} is due {when}.", name=assignment, when=when)
     if syllabus.late:
         yield from syllabus._late_rules()
-        yield from full_credit.policy_notes(syllabus, assignment)
         if has_late_plugin(course.config):
             yield _("The late policy in {file} overrides the one in nbgrader_config.py.", file=FILE)
     practice = [] if syllabus.uses(assignment) else [assignment]
@@ -223,12 +222,7 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     yield from replaced_on_time(course, assignment, rows)
     if any(grading_state.outdated_marker(course, assignment, row["student_id"]).exists() for row in rows):
         yield _("Some feedback pages are outdated. Run `faultlab feedback {name}` to update them.", name=assignment)
-    if undated_count := sum(row["score"] is not None and not row["timestamp"] for row in rows):
-        yield ngettext(
-            "{n} graded submission has no timestamp, so it counts as on time.",
-            "{n} graded submissions have no timestamp, so they count as on time.",
-            undated_count,
-        )
+    yield from waiting_lines(grade for grade in grades if "doubt" in grade.row)
 
 
 def _table_row(grade: Grade, syllabus: Syllabus) -> tuple[str, ...]:

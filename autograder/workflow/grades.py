@@ -1,17 +1,17 @@
 """Where the staff's commands get the grade record (`grades/record.py`)."""
 
+import datetime
 from dataclasses import replace
 
-from autograder.grades import compute, status, syllabus_dates
+from autograder.grades import archive_migration, archived, compute, status, syllabus_dates
 from autograder.grades.record import ClassGrades
 from autograder.workflow import grading_state
 from autograder.workflow.course import Course
-from faultlab.i18n import N_, _
+
+_FROM_SYLLABUS = ("duedate", "extension", "late_submission_penalty")
 
 
-def read(
-    course: Course, assignment: str | None = None, warn_about: str | None = None, with_practice: bool = False
-) -> ClassGrades:
+def read(course: Course, assignment: str | None = None, with_practice: bool = False) -> ClassGrades:
     """Return the grades for one assignment or, by default, for all of them. Only the latter has meaningful totals.
 
     `with_practice` includes work for the optional exercises that the course doesn't use."""
@@ -20,10 +20,22 @@ def read(
     selected = [assignment] if assignment else []
     folders = status.Folders(course.config)
     with grading_state._gradebook(course) as gradebook:
-        return compute.class_grades(gradebook, folders, syllabus, selected, warn_about=warn_about, practice=practice)
+        if course.root.parent.match("grading/terms") and not (course.grading / archived.FILE).exists():
+            record = compute.class_grades(gradebook, folders, syllabus)
+            archived.write(course.grading, archive_migration.totals(record))
+        return compute.class_grades(gradebook, folders, syllabus, selected, practice=practice)
 
 
-def for_export(course: Course, assignment: str | None = None) -> ClassGrades:
+def for_export(course: Course, assignment: str | None = None, with_zeros: bool = False) -> ClassGrades:
+    """`with_zeros` gives 0 for missing work that's past its deadline."""
+    record = _with_current_penalties(course, assignment)
+    if not with_zeros:
+        return record
+    now = datetime.datetime.now(datetime.UTC).replace(tzinfo=None)
+    return replace(record, grades=[grade.with_zero_if_missing(now) for grade in record.grades])
+
+
+def _with_current_penalties(course: Course, assignment: str | None) -> ClassGrades:
     """Like `read`, but first update the gradebook's stale due dates and penalties, which nbgrader's plugins rely on."""
     record = read(course, assignment)
     has_policy = course.syllabus.late or syllabus_dates.has_late_plugin(course.config)
@@ -34,7 +46,7 @@ def for_export(course: Course, assignment: str | None = None) -> ClassGrades:
     for grade in record.grades:
         if old := stored.get((grade.assignment, grade.student)):
             may_have_penalty = has_policy and (old["late"] or old["late_submission_penalty"])
-            if may_have_penalty or old != grade.notebook.row:
+            if may_have_penalty or any(old[name] != grade.notebook.row[name] for name in _FROM_SYLLABUS):
                 stale.add(grade.assignment)
     stale -= course.syllabus._exams.keys()
     if not stale:
@@ -43,10 +55,4 @@ def for_export(course: Course, assignment: str | None = None) -> ClassGrades:
 
     for name in sorted(stale):
         deadlines.recalculate(course, name)
-    changed = set()
-    for row in grading_state.rows(course):
-        if row["score"] != stored.get((row["assignment"], row["student_id"]), row)["score"]:
-            changed.add(row["assignment"])
-    text = N_("Updated the late penalties for {name}. Run `faultlab feedback {name}` to update the feedback pages.")
-    record = read(course, assignment)
-    return replace(record, warnings=[*(_(text, name=name) for name in sorted(changed)), *record.warnings])
+    return read(course, assignment)

@@ -54,7 +54,7 @@ def remove_students(course: Course, students: list[str]) -> None:
 
 def _copy_score_logs(grading: Path, assignment: str, new_ids: dict[str, str]) -> None:
     """The logs are append-only, so the new ID gets a copy of each change. A score entered for that ID stays."""
-    entered = grades_entered.read(grading)
+    entered = grades_entered.read_all(grading)
     for name in (score_log.CELLS, score_log.ENTERED):
         changes = [change for change in score_log.read(grading / name) if change.assignment == assignment]
         existing = set(changes)

@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grades import enrollment, entered, full_credit, score_log, status, text
-from autograder.grades.record import ClassGrades
+from autograder.grades import enrollment, entered, score_log, status, text
+from autograder.grades.record import ClassGrades, waiting_lines
 from autograder.grades.score_log import Change, Value
 from autograder.nbgrader_ext import publishing
 from autograder.submissions.student_ids import key
@@ -26,6 +26,7 @@ class Request(NamedTuple):
     student: str
     value: Value
     reason: str
+    is_adjustment: bool = False
 
 
 def own_grades(course: Course) -> ClassGrades:
@@ -67,13 +68,15 @@ def require_known(course: Course, assignment: str) -> None:
 def plan(rows: Mapping[str, text.Row], requests: Sequence[Request], by: str, file: str = "") -> list[Change]:
     """Return the changes that these requests would make."""
     changes = []
-    for student, value, reason in requests:
+    for student, value, reason, is_adjustment in requests:
         row = rows[student]
-        entry: Change | None = row.get("entered")
+        if is_adjustment:
+            _require_adjustable(row)
+        entry = _entry_of(row)
         change = Change(
             assignment=row["assignment"],
             student=student,
-            old=entry.new if entry else None,
+            old=entry.new if entry and (value is None or entry.is_adjustment == is_adjustment) else None,
             new=value,
             points=row["max_score"],
             by=by,
@@ -81,11 +84,22 @@ def plan(rows: Mapping[str, text.Row], requests: Sequence[Request], by: str, fil
             reason=reason,
             file=file,
             is_exam=bool(row.get("is_exam")),
+            is_adjustment=is_adjustment or (value is None and "adjusted" in row),
             notebook_state=entered.notebook_state(row.get("notebook", row)),
         )
         if not _is_repeat(change, entry):
             changes.append(change)
     return changes
+
+
+def _entry_of(row: text.Row) -> Change | None:
+    return row.get("entered") or row.get("adjusted")
+
+
+def _require_adjustable(row: text.Row) -> None:
+    if "entered" in row or row["raw_score"] is None:
+        message = N_("--adjust works only on a graded notebook's own score, but {student} has: {score}.")
+        raise CourseError(_(message, student=row["student_id"], score=entered.score_of(row)))
 
 
 def enter(
@@ -115,6 +129,8 @@ def superseded(course: Course, assignment: str, requests: Sequence[Request], fil
 def _is_repeat(change: Change, entry: Change | None) -> bool:
     if entry is None:
         return change.new is None
+    if change.is_adjustment != entry.is_adjustment:
+        return False
     # Typing a score again confirms it over a newer notebook, but importing the same file again must not.
     if change.source == "command" and change.notebook_state != entry.notebook_state:
         return False
@@ -122,7 +138,7 @@ def _is_repeat(change: Change, entry: Change | None) -> bool:
 
 
 def describe(change: Change, row: text.Row) -> str:
-    """Describe a change and what it replaces in one line. `row` is from before the change."""
+    """Describe a score or an excusal and what it replaces in one line. `row` is from before the change."""
     notebook = row.get("notebook", row)
     has_notebook = notebook["status"] != status.NOT_SUBMITTED
     if change.new is None:
@@ -151,19 +167,19 @@ def follow_ups(course: Course, assignment: str, changes: Sequence[Change]) -> It
 def after_grading(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
     """Publish entries that may now be deliverable, and return notes on grades that differ from how they look."""
     publish(course)
-    has_entries = any(name == assignment for name, _student in entered.read(course.grading))
-    if not (has_entries or course.syllabus.late):
-        return []
+    if course.role == "solo" and not any((course.grading / name).exists() for name in ("lms.json", score_log.ENTERED)):
+        return late_days.settle(course)
     record = grades.read(course, assignment)
     just_graded = set(students)
-    graded = dataclasses.replace(record, grades=[grade for grade in record.grades if grade.student in just_graded])
-    warnings = [*record.warnings, *full_credit.absorbed_notes(graded), *late_days.settle(course)]
     overridden = []
-    for grade in graded.grades:
-        if grade.entry:
+    for grade in record.grades:
+        if grade.entry and grade.student in just_graded:
             overridden.append(f"{grade.student} ({entered.shown(grade.entry.new, grade.entry.points)})")
     message = N_("Entries from `faultlab score` count instead of these students' notebooks: {names}.")
-    return [_(message, names=", ".join(overridden)), *warnings] if overridden else warnings
+    notes = [_(message, names=", ".join(overridden))] if overridden else []
+    # The lines printed during grading already show the other reasons to wait.
+    doubtful = [grade for grade in record.grades if "doubt" in grade.row]
+    return [*notes, *waiting_lines(doubtful), *late_days.settle(course)]
 
 
 def changed_answer_notes(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
@@ -198,8 +214,8 @@ def publish(course: Course) -> set[str]:
     # A student's progress needs the exams in course.toml.
     publishing.publish_syllabus(course.root, course.exchange)
     by_student: dict[str, list[Change]] = {key(change.student): [] for change in changes}
-    for (_name, student), entry in entered.in_effect(changes).items():
-        # The reason and the grader's name are for staff.
+    for (_name, student), entry in entered.overrides(entered.in_effect(changes)).items():
+        # The reason and the grader's name are for staff. An adjustment arrives with the feedback.
         by_student[student].append(dataclasses.replace(entry, old=None, by="", reason="", file="", notebook_state=""))
     latest = {key(version.student): version.path for version in sorted(team_feedback.all_submissions(course))}
     unreachable = set()

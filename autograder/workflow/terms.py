@@ -16,11 +16,11 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import syllabus, syllabus_file
+from autograder.grades import archived, syllabus, syllabus_file
 from autograder.grades.gradebook import ADDRESS
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import versions
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import grades, instructor
 from autograder.workflow.course import NAME, Course, CourseError, _reading
 from autograder.workflow.sources import register
 from faultlab.atomic import atomic_folder, atomic_write
@@ -109,7 +109,7 @@ def _require_ready(course: Course, name: str) -> None:
     for path in (course.grading / TERMS / name, course.exchange / f".{TERMS}" / name):
         if os.path.lexists(path):
             raise CourseError(_("{path} already exists. Choose another name for this term.", path=course.shown(path)))
-    grading_state.rows(course)  # raises if the gradebook is unreadable
+    grades.read(course)  # raises if the gradebook is unreadable
     if (path := course.root / syllabus.FILE).exists():
         course.syllabus  # noqa: B018 (reports a mistake in the file)
         _undated(path.read_bytes())
@@ -137,6 +137,7 @@ def _copy_material(course: Course, archive: Path) -> None:
             sources[f"solutions/{markdown.name}"] = markdown
     with atomic_folder(archive) as folder:
         (folder / "grading" / "exchange").mkdir(parents=True)
+        archived.write(folder / "grading", _final_totals(course))
         for name, source in sources.items():
             if source.is_file():
                 (folder / name).parent.mkdir(exist_ok=True)
@@ -145,6 +146,14 @@ def _copy_material(course: Course, archive: Path) -> None:
                 shutil.copytree(source, folder / name, ignore_dangling_symlinks=True)
         with (folder / "nbgrader_config.py").open("a", encoding="utf-8") as file:
             file.write(ARCHIVE_CONFIG.format(course_id=course.exchange.name))
+
+
+def _final_totals(course: Course) -> dict[str, archived.Total]:
+    return {
+        student.id: archived.total(student.course.total.earned, (grade.row for grade in student.counted))
+        for student in grades.for_export(course).students
+        if student.is_final
+    }
 
 
 def _remove_dates(course: Course) -> str | None:

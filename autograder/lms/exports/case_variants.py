@@ -6,22 +6,21 @@ The gradebook may contain both, but the LMS has one student, so an export gives 
 from collections import defaultdict
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
 from autograder.grades import status
+from autograder.grades.record import Grade
 from autograder.lms.records import COLUMNS
 from autograder.lms.students.people import KEYS, Person, same_learner
 from faultlab.i18n import N_, _
 
-Row = dict[str, Any]
 CONFLICT = N_(
     "Didn't export a grade for {name} because the IDs {names} belong to one student and each has a submission. Move "
     "the extra {name} folder out of grading/submitted/<student>/, then export again."
 )
 
 
-def merge(rows: list[Row], people: dict[str, Person], submitted: Path, remarks: list[str]) -> list[Row]:
-    """Return the rows with one ID for each student. Its entry in `people` gains missing fields from the others."""
+def merge(grades: list[Grade], people: dict[str, Person], submitted: Path, remarks: list[str]) -> list[Grade]:
+    """Return the grades with one ID for each student. Its entry in `people` gains missing fields from the others."""
     people_by_folded_id = defaultdict(list)
     for person in people.values():
         people_by_folded_id[person.id.casefold()].append(person)
@@ -33,23 +32,23 @@ def merge(rows: list[Row], people: dict[str, Person], submitted: Path, remarks: 
             values = {key: value for person in (*group, main) for key in fields if (value := getattr(person, key))}
             people[main.id] = replace(main, **values)
     grouped = defaultdict(list)
-    for row in rows:
-        grouped[main_ids.get(row["student_id"], row["student_id"]), row["assignment"]].append(row)
-    return [_choose(group, submitted, remarks) | {"student_id": main_id} for (main_id, _name), group in grouped.items()]
+    for grade in grades:
+        grouped[main_ids.get(grade.student, grade.student), grade.assignment].append(grade)
+    return [replace(_choose(group, submitted, remarks), student=main_id) for (main_id, _name), group in grouped.items()]
 
 
-def _choose(rows: list[Row], submitted: Path, remarks: list[str]) -> Row:
-    """Choose among one student's rows for an assignment. If that's ambiguous, the grade is withheld."""
-    with_work = [row for row in rows if row["status"] != status.NOT_SUBMITTED] or rows
-    if len({(row["status"], row["score"]) for row in with_work}) == 1:
+def _choose(grades: list[Grade], submitted: Path, remarks: list[str]) -> Grade:
+    """Choose among one student's grades for an assignment. If that's ambiguous, the grade is withheld."""
+    with_work = [grade for grade in grades if grade.status != status.NOT_SUBMITTED] or grades
+    if len({(grade.exported_status, grade.score) for grade in with_work}) == 1:
         return with_work[0]
     present = [
-        row
-        for row in with_work
-        if row["status"] == status.NOT_COLLECTED or (submitted / row["student_id"] / row["assignment"]).is_dir()
+        grade
+        for grade in with_work
+        if grade.status == status.NOT_COLLECTED or (submitted / grade.student / grade.assignment).is_dir()
     ]
     if len(present) == 1:
         return present[0]
-    ids = sorted(row["student_id"] for row in with_work)
-    remarks.append(_(CONFLICT, names=", ".join(ids), name=with_work[0]["assignment"]))
-    return {**with_work[0], "status": status.NOT_GRADED, "score": None}
+    ids = sorted(grade.student for grade in with_work)
+    remarks.append(_(CONFLICT, names=", ".join(ids), name=with_work[0].assignment))
+    return Grade.from_row({**with_work[0].row, "status": status.NOT_GRADED, "score": None})

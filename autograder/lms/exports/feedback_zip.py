@@ -22,9 +22,7 @@ from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import output_path
 from faultlab.i18n import N_, _
 
-UNFINISHED = N_(
-    "Skipped students whose grades aren't final yet: {names}. Run `faultlab progress` to see what still needs grading."
-)
+UNFINISHED = N_("Left out the grades that aren't final yet, for {names}. Run `faultlab progress` to see why.")
 NO_NUMBER = N_(
     "Skipped students with no Moodle participant number for {name}: {names}. Import this assignment's grading "
     "worksheet with `faultlab import --roster FILE --assignment {name}`, then export again."

@@ -15,7 +15,9 @@ from pathlib import Path
 from autograder.grades import entered, status
 from autograder.grades.record import Grade
 from autograder.lms import tables, worksheet
+from autograder.lms.exports.exporting import NO_WORK
 from autograder.lms.exports.feedback_zip import UNFINISHED
+from autograder.lms.exports.lms_tables import EXCUSED
 from autograder.lms.records import Records
 from autograder.lms.students import anonymous
 from autograder.lms.worksheet import Participant, Worksheet
@@ -28,11 +30,11 @@ NO_WORKSHEET = N_(
     "There's no complete grading worksheet for {name}. Download it from Moodle, and run `faultlab import --roster "
     "FILE --assignment {name}`."
 )
-NO_WORK = N_("Skipped students who have no submission or score: {names}.")
 NOT_IMPORTED = N_("Moodle has work from {names} that hasn't been imported, so they have no grade.")
-EXCUSED = N_('Moodle can\'t import excusals. In its gradebook, mark these grades as "Excluded": {names}.')
 LOCKED = N_("Moodle will ignore the grades of {names} until you remove the override or lock in its gradebook.")
 CAPPED = N_("Lowered the grades of {names} to the assignment's maximum, because Moodle rejects anything higher.")
+# Its importer takes 0 for no grade since it gained multiple markers.
+ZERO = N_("Some versions of Moodle skip a grade of 0. After the upload, check the grades of {names}.")
 NOT_ON_SHEET = N_("These students have a grade but aren't on the worksheet: {names}.")
 PREFER_WORKSHEET = N_(
     'A gradebook import leaves the work "Not graded" in Moodle and locks its grade. To avoid that, use --worksheet.'
@@ -43,14 +45,16 @@ UPLOAD = N_(
 )
 
 
-def export_worksheet(course: Course, assignment: str, path: Path | None) -> tuple[Path, list[str]]:
+def export_worksheet(
+    course: Course, assignment: str, path: Path | None, with_zeros: bool = False
+) -> tuple[Path, list[str]]:
     """Write the worksheet, and return its path and notes for the instructor."""
     course.released(assignment)
     saved = worksheet.saved_path(course, assignment)
     sheet = worksheet.read(saved) if saved.is_file() else None
     if not sheet or not {"grade", "maximum", "graded"} <= sheet.titles.keys():
         raise CourseError(_(NO_WORKSHEET, name=assignment))
-    record = workflow_grades.for_export(course, assignment)
+    record = workflow_grades.for_export(course, assignment, with_zeros)
     notes = [*record.warnings, *_fill_in(sheet, record.of(assignment), anonymous.owners(Records.read(course).people))]
     if not any(row.cells["grade"] for row in sheet.participants):
         raise CourseError(" ".join([_("There are no final grades to export for {name}.", name=assignment), *notes]))
@@ -78,14 +82,18 @@ def _fill_in(sheet: Worksheet, grades: dict[str, Grade], owners: dict[str, str])
             students_by_note[EXCUSED].append(grade.student)
         elif grade.is_waiting:
             students_by_note[UNFINISHED].append(grade.student)
+        elif row.has_work and grade.status == status.NOT_SUBMITTED:
+            students_by_note[NOT_IMPORTED].append(grade.student)
         elif grade.score is None:
-            students_by_note[NOT_IMPORTED if row.has_work else NO_WORK].append(grade.student)
+            students_by_note[NO_WORK].append(grade.student)
         else:
             score, maximum, full = grade.score, _maximum(row), entered.required_points(grade.notebook.row)
             if full and maximum not in (full, grade.max_score):
                 score *= maximum / full
                 text = N_("Scaled the scores from a maximum of {ours} to Moodle's {theirs}.")
                 scale_notes.add(_(text, ours=number(full, 2), theirs=number(maximum, 2)))
+            if round(score, 2) == 0:
+                students_by_note[ZERO].append(grade.student)
             if round(score, 2) > maximum:
                 students_by_note[CAPPED].append(grade.student)
             if row.cells.get("editable", "").casefold() in ("no", "нет"):

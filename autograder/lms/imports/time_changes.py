@@ -5,10 +5,8 @@ import datetime
 
 from autograder.grades import calendar
 from autograder.lms.imports.outcomes import digest_of
-from autograder.lms.imports.reminders import UNDATED
 from autograder.lms.imports.review import Review, time_in_folder
 from autograder.lms.imports.time_sheet import MINUTE_S
-from autograder.lms.teams.team_lists import listed
 from autograder.submissions import provenance
 from autograder.submissions.files import TIMESTAMP
 from autograder.submissions.timestamps import time_in
@@ -56,21 +54,14 @@ class TimeChanges:
 
     def lines(self) -> list[str]:
         review = self._review
-        lines, undated = [], []
+        lines = []
         affected = {*review.arrivals, *review.new_times, *review.ignored_times, *review.counted, *self._regrouped}
         for student in sorted({*affected, *review.timing.dates, *self._after.extended}):
-            arrival, time = review.arrivals.get(student), review.time_after(student)
+            time = review.time_after(student)
             lines += self._about_deadline(student) + self._about_time(student, time)
             if student in review.ignored_times:
                 lines.append(self._about_ignored_time(student))
-            if time or not arrival or arrival.held or arrival.is_passed_over:
-                continue
-            # A list of times for Canvas needs only the work that's marked LATE.
-            if not (arrival.parcel.from_canvas and review.timing.is_correction):
-                undated.append(student)
-        if undated and self._before.has_penalty:
-            lines.append(_(UNDATED, name=review.assignment, names=listed(undated)))
-        elif review.arrivals and self._before.has_policy and not self._before.due:
+        if review.arrivals and self._before.has_policy and not self._before.due:
             text = N_(
                 "{name} has no due date, so the late policy doesn't apply. Set one in course.toml and import again."
             )
