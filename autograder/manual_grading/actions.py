@@ -244,12 +244,14 @@ def _version(answer: Answer, team: list[Entry]) -> str:
 def _answer_and_grade(course: Course, question: Question, answer: Answer, team: list[Entry]) -> Json:
     offered = _with_earlier_grades(course, question, team)
     shown = next((entry for entry in [*team, *offered] if entry.score is not None), offered[0])
-    comment, earned = rubric.split_comment(shown.comment, question.criteria(answer.language))
+    criteria = question.criteria(answer.language)
+
+    def grade_of(entry: Entry) -> Json:
+        comment, earned = rubric.split_comment(entry.comment, criteria)
+        return {"score": entry.score, "earned": earned, "comment": comment}
+
+    stored = {(entry.score, entry.comment) for entry in team}
     notes = list(answer.notes)
-    if len({(entry.score, entry.comment) for entry in team}) > 1:
-        score_texts = {entry.student: "–" if entry.score is None else number(entry.score, 2) for entry in team}
-        grades = ", ".join(f"{student}: {score}" for student, score in score_texts.items())
-        notes.append(_("The members' grades differ ({each}). Saving gives them all the same grade.", each=grades))
     if shown.extra_credit and not any(entry.extra_credit for entry in team):
         text = N_("Extra credit for the earlier answer: {points}. To keep it, enter it again in Formgrader.")
         notes.append(_(text, points=number(shown.extra_credit, 2)))
@@ -262,7 +264,10 @@ def _answer_and_grade(course: Course, question: Question, answer: Answer, team: 
             "submission": shown.notebook_id,
             **{part: rendering.cells(getattr(answer, part)) for part in ("cells", "nearby", "code")},
         },
-        "grade": {"score": shown.score, "earned": earned, "comment": comment},
+        "grade": grade_of(shown),
+        # Whether that grade is the one that counts, for every member.
+        "isConfirmed": stored == {(shown.score, shown.comment)} and _state(team) != "changed",
+        "members": [{"student": entry.student, **grade_of(entry)} for entry in team] if len(stored) > 1 else [],
         "version": _version(answer, team),
     }
 

@@ -18,6 +18,12 @@ NAME = "3.2-resilience"
 QUESTION = {"assignment": NAME, "notebook": NAME, "name": "bulkhead-reasons"}
 ANSWER = "{student} used $L = \\lambda W$. <img src='missing.png' onerror='window.ran = true'> <b onclick=x>bold</b>"
 
+REFRESH = """async () => {
+  const { view } = jupyterapp.shell.currentWidget;
+  await view.refresh();
+  await view.queue;
+}"""
+
 pytestmark = pytest.mark.sandbox
 expect = Expect()
 expect.set_options(timeout=120_000)
@@ -89,6 +95,18 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
     assert stored("ann")["grade"] == {"score": 4, "earned": [3, 1, 0, 0], "comment": "Add 20% headroom."}
     assert stored("bob")["grade"] == {"score": 2, "earned": [0, 0, 2, 0], "comment": "Add 20% headroom."}
 
+    # However slowly it's typed, the start of a number is no grade.
+    press("s", "1")
+    expect(status).to_have_text("Press Enter to save")
+    desk.evaluate(REFRESH)  # it saves whatever can be saved
+    press("5")
+    view.get_by_text("Discard my changes").click()
+    expect(view.locator(".fg-score")).to_have_value("2")
+    assert stored("bob")["grade"]["score"] == 2
+    press("s", "3", "Enter")
+    expect(status).to_have_text("Saved")
+    assert stored("bob")["grade"]["score"] == 3
+
     # A failed save blocks navigation. Meanwhile, someone grades the same answer in Formgrader.
     link = view.get_by_text("Open in Formgrader").get_attribute("href")
     desk.route("**/faultlab/grading/*", lambda route: route.abort())
@@ -103,7 +121,7 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
         with formgrader.expect_response(lambda response: response.request.method == "PUT"):
             score.press("Tab")
 
-    expect(score).to_have_value("2")
+    expect(score).to_have_value("3")
     enter("9")
     desk.unroute("**/faultlab/grading/*")
     desk.bring_to_front()
@@ -134,5 +152,21 @@ def test_grading_by_keyboard_beside_another_grader_and_formgrader(course, lab, d
     desk.unroute(f"{api}*")
     page = (course.grading / "feedback" / "bob" / NAME / f"{NAME}.html").read_text(encoding="utf-8")
     assert "✓ 2/2 What the isolation costs" in page
+
+    # New work shows up by itself, and a score that's flagged for review doesn't claim to be saved.
+    shutil.copytree(course.grading / "submitted" / "bob", course.grading / "submitted" / "cid")
+    with course.api.gradebook as gradebook:
+        gradebook.find_grade(QUESTION["name"], NAME, NAME, "bob").needs_manual_grade = True
+        gradebook.db.commit()
+    desk.evaluate(REFRESH)
+    expect(view).to_contain_text("aren't autograded yet: 1")
+    expect(status).to_have_text("Not confirmed")
+    view.get_by_text("Keep this grade").click()
+    expect(status).to_have_text("Saved")
+
+    # A page that's being reloaded gives up its answer.
+    with desk.expect_response("**/faultlab/grading/leave*"):
+        desk.evaluate("() => dispatchEvent(new Event('pagehide'))")
+    assert [student["grader"] for student in stored("ann")["students"]] == [None, None]
     desk.evaluate("() => jupyterapp.shell.currentWidget.close()")
     expect(view).to_have_count(0)

@@ -153,6 +153,7 @@ def test_regrading_keeps_a_score_and_flags_it_only_if_the_answer_changed(tiny, a
     assert "A new answer." in save(before, 5, expected=409)["conflict"]["answer"]["cells"]
     after = ask("open", student="ann")
     assert (states(after)["ann"], after["grade"]) == ("changed", before["grade"])
+    assert before["isConfirmed"] and not after["isConfirmed"]
     assert save(after, 3, earned=[3, 0])["state"] == "graded"
 
 
@@ -252,6 +253,21 @@ def test_a_team_is_graded_once_and_dropped_students_are_skipped(tiny, ask, save)
     save(opened, 4)
     enrollment.Enrollment().write(tiny.root / "grading")
     assert [ask("open", student=s)["grade"]["score"] for s in ("ann", "bob", "cat")] == [4, 4, None]
+
+
+def test_a_teams_conflict_shows_every_members_grade(tiny, ask, save):
+    team = enrollment.Team("pair", ["ann", "bob"], from_lms=True)
+    enrollment.Enrollment(recorded={"counter": [team]}).write(tiny.root / "grading")
+    save(ask("open", student="ann"), 4)
+    opened = ask("open", student="ann")
+    assert opened["isConfirmed"] and opened["members"] == []
+    with tiny.course().api.gradebook as gradebook:
+        gradebook.find_grade("why", "counter", "counter", "bob").manual_score = 2
+        gradebook.find_comment("why", "counter", "counter", "bob").manual_comment = "Absent."
+        gradebook.db.commit()
+    conflict = save(opened, 5, expected=409)["conflict"]
+    shown = [(member["student"], member["score"], member["comment"]) for member in conflict["members"]]
+    assert shown == [("ann", 4, ""), ("bob", 2, "Absent.")] and not conflict["isConfirmed"]
 
 
 def test_reusable_comments_are_shared(ask):

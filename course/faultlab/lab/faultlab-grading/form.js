@@ -21,9 +21,9 @@ export class GradeForm {
     this.rows = question.rubric.map((criterion, i) => ({
       check: element("input", { type: "checkbox", tabIndex: -1, onchange: () => this.toggle(i) }),
       wording: element("span", { innerHTML: criterion.html }),
-      field: this.pointsField(labels.partial, criterion.points, (value, field) => this.earn(i, value ?? 0, field)),
+      field: this.pointsField(labels.partial, criterion.points, (points) => this.earn(i, points ?? 0)),
     }));
-    this.score = this.pointsField(labels.score, question.points, (score, field) => this.edit({ score }, field));
+    this.score = this.pointsField(labels.score, question.points, (score) => this.setScore(score));
     this.score.classList.add("fg-score");
     this.comment = element("textarea", { rows: 2, placeholder: `${labels.comment} (C)`, ariaLabel: labels.comment });
     this.comment.oninput = ({ target }) => this.edit({ comment: target.value }, target);
@@ -52,9 +52,10 @@ export class GradeForm {
     ];
   }
 
-  // Leaves the field that's being typed in alone, so that "2." isn't turned into "2".
+  // Leaves the field that's being typed in alone, so that its cursor stays where it is.
   show(grade, typingField = null) {
     this.grade = grade;
+    this.draftField = null;  // a points field whose text isn't in `grade` yet
     const showValue = (field, value) => {
       if (field === typingField) return;
       field.value = typeof value === "number" ? this.number(value) : value ?? "";
@@ -91,22 +92,27 @@ export class GradeForm {
 
   withPoints(label, points) { return format(this.labels[label], { points: this.number(points) }); }
 
-  // Calls `apply(points, field)` whenever the field holds a valid number, or null if it's empty.
+  // Calls `apply(points)`, with null for an empty field, once the grader leaves the field. Until then, a 1 may be the
+  // start of 15, so it's no grade.
   pointsField(title, maximum, apply) {
     const oninput = ({ target: field }) => {
-      const value = parsePoints(field.value, maximum);
-      field.setCustomValidity(Number.isNaN(value) ? this.withPoints("badScore", maximum) : "");
-      // An empty score means "not graded", so it clears the rubric too.
-      if (value === null && field === this.score) this.edit({ score: null, earned: null }, field);
-      else if (Number.isNaN(value)) this.onEdit(true);
-      else apply(value, field);
+      const isValid = !Number.isNaN(parsePoints(field.value, maximum));
+      field.setCustomValidity(isValid ? "" : this.withPoints("badScore", maximum));
+      this.draftField = field;
+      this.onEdit(true);
     };
-    return element("input", { className: "fg-points", inputMode: "decimal", title, ariaLabel: title, oninput });
+    const onblur = ({ target: field }) => {
+      if (field === this.draftField && field.validity.valid) apply(parsePoints(field.value, maximum));
+    };
+    return element("input", { className: "fg-points", inputMode: "decimal", title, ariaLabel: title, oninput, onblur });
   }
 
-  earn(index, points, typingField = null) {
+  // An empty score means "not graded", so it clears the rubric too.
+  setScore(score) { this.edit(score === null ? { score, earned: null } : { score }); }
+
+  earn(index, points) {
     const earned = this.question.rubric.map((_criterion, i) => (i === index ? points : this.grade.earned?.[i] ?? 0));
-    this.edit({ earned, score: roundedSum(earned) }, typingField);
+    this.edit({ earned, score: roundedSum(earned) });
     this.rows[index].field.parentNode.scrollIntoView({ block: "nearest" });
   }
 

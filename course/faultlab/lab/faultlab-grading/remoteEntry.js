@@ -31,8 +31,9 @@
     async function createTab(app, rendermime) {
       const { GradingView } = await import(new URL("view.js", FOLDER));
       const settings = app.serviceManager.serverSettings;
-      const post = (action, body) => ServerConnection.makeRequest(
-        `${settings.baseUrl}faultlab/grading/${action}`, { method: "POST", body: JSON.stringify(body) }, settings);
+      const post = (action, body, options) => ServerConnection.makeRequest(
+        `${settings.baseUrl}faultlab/grading/${action}`,
+        { method: "POST", body: JSON.stringify(body), ...options }, settings);
       const tab = new GradingTab();
       tab.id = "faultlab-grading";
       Object.assign(tab.title, { label: config.labels.title, icon: checkIcon, closable: true });

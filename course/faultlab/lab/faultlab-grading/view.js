@@ -6,7 +6,7 @@ import { box, button, element, fill, format, iconButton, key, message, muted, no
 import { COMMENT_KEYS, CRITERION_KEYS, GradeForm } from "./form.js";
 
 const TYPING_PAUSE_MS = 500;
-// Renews the lease on the open answer, picks up other graders' work, and retries a failed save.
+// Renews the lease on the open answer, picks up new submissions and other graders' work, and retries a failed save.
 const POLL_MS = 20_000;
 // Two notebooks of one assignment can use the same cell ID.
 const QUESTION_KEYS = ["assignment", "notebook", "name"];
@@ -23,9 +23,16 @@ export class GradingView {
     node.addEventListener("keydown", (event) => this.onKey(event));
     // Many buttons disappear once they're clicked, which would take the focus, and the shortcuts, out of the view.
     node.addEventListener("click", ({ target, detail }) => detail && target.closest("button") && this.focus(), true);
+    // Leaving a points field redraws the notices, which must not happen between pressing a button and releasing it.
+    node.addEventListener("mousedown", (event) => { if (event.target.closest("button")) event.preventDefault(); });
     this.warnIfUnsaved = (event) => { if (this.isUnsaved) event.preventDefault(); };
     window.addEventListener("beforeunload", this.warnIfUnsaved);
-    this.timer = setInterval(() => { if (this.current && !this.conflict) this.enqueue(() => this.poll()); }, POLL_MS);
+    // Otherwise, the lease would outlive a reload, and the new page would take it for another grader's.
+    this.leave = () => {
+      if (this.question) this.post("leave", { ...this.question, view: this.id }, { keepalive: true }).catch(() => {});
+    };
+    window.addEventListener("pagehide", this.leave);
+    this.timer = setInterval(() => this.refresh(), POLL_MS);
     this.enqueue(() => this.load());
   }
 
@@ -72,11 +79,13 @@ export class GradingView {
 
   // Returns false if the user would rather keep the tab than lose an unsaved grade.
   async close() {
+    this.focus();
     await this.enqueue(() => this.save());
     if (this.isUnsaved && !window.confirm(this.labels.closeUnsaved)) return false;
     clearInterval(this.timer);
     window.removeEventListener("beforeunload", this.warnIfUnsaved);
-    if (this.question) this.request("leave").catch(() => {});
+    window.removeEventListener("pagehide", this.leave);
+    this.leave();
     return true;
   }
 
@@ -121,23 +130,40 @@ export class GradingView {
     });
   }
 
+  async refresh() {
+    if (this.conflict) return;
+    if (this.current) this.enqueue(() => this.poll());
+    if (document.hidden || !this.node.offsetParent) return;
+    // This reads the whole class, so it stays out of the queue. If the server is down, `poll` says so.
+    const overview = await this.request("overview").catch(() => null);
+    if (overview) await this.enqueue(() => this.showOverview(overview));
+  }
+
   async load() {
-    const { assignments } = await this.request("overview");
+    await this.showOverview(await this.request("overview"));
+    if (this.current) await this.poll();
+  }
+
+  async showOverview({ assignments }) {
     this.questions = assignments.flatMap((assignment) => assignment.questions);
     const { labels, parts, question } = this;
     fill(parts.waiting, assignments.filter(({ waiting }) => waiting).map(({ name, waiting }) => {
       const autograde = button(labels.autograde, () => this.runCommand("autograde", "grade", name));
       return notice("info", format(labels.waiting, { name, count: waiting }), autograde);
     }));
-    const refresh = button(labels.refresh, () => this.go(() => this.load()));
-    fill(parts.hint, !assignments.length && notice("info", labels.empty, refresh));
-    const same = this.questions.find((item) => QUESTION_KEYS.every((name) => item[name] === question?.[name]));
+    if (!this.current) fill(parts.hint, !assignments.length && notice("info", labels.empty));
+    const same = this.listed(question);
     if (same) {
       this.question = same;
-      await this.poll();
-    } else if (this.questions.length) {
+      this.showLists();
+    } else if (this.questions.length && !this.isUnsaved) {
       await this.openQuestion(this.nextUnfinished() ?? this.questions[0]);
     }
+  }
+
+  // Each refresh replaces the list's entries.
+  listed(question) {
+    return this.questions.find((item) => QUESTION_KEYS.every((name) => item[name] === question?.[name]));
   }
 
   nextUnfinished() { return this.questions.find((entry) => entry !== this.question && entry.done < entry.total); }
@@ -145,7 +171,7 @@ export class GradingView {
   async openQuestion(question) {
     const details = await this.request("question", {}, question);
     const opened = await this.request("open", { advance: true }, question);
-    this.question = question;
+    this.question = this.listed(question) ?? question;
     const saveComments = async (change) => this.form.showReusable((await this.request("comments", change)).comments);
     this.form = new GradeForm({
       labels: this.labels, number: this.number, question: details,
@@ -211,17 +237,20 @@ export class GradingView {
   }
 
   // Every edit makes a new grade object, so comparing identities is enough.
-  get isUnsaved() { return Boolean(this.form && (this.form.grade !== this.savedGrade || this.form.invalidField)); }
+  get needsSaving() { return Boolean(this.form && (this.form.grade !== this.savedGrade || this.form.invalidField)); }
+
+  get isUnsaved() { return this.needsSaving || Boolean(this.form?.draftField); }
 
   onEdit(isTyping) {
     clearTimeout(this.saveTimer);
     this.saveTimer = setTimeout(() => this.enqueue(() => this.save()), isTyping ? TYPING_PAUSE_MS : 0);
     if (this.conflict) this.showConflict();
+    else fill(this.parts.alert);
     this.showStatus();
   }
 
   async save() {
-    while (this.isUnsaved) {
+    while (this.needsSaving) {
       if (this.conflict) throw new Error(this.labels.conflict);
       if (this.form.invalidField) throw new Error(this.form.invalidField.validationMessage);
       const { grade } = this.form;
@@ -234,7 +263,7 @@ export class GradingView {
       }
       this.savedGrade = grade;
       students.find(({ id }) => id === student).state = result.state;
-      Object.assign(this.current, { version: result.version, unreleased: true });
+      Object.assign(this.current, { version: result.version, unreleased: true, isConfirmed: true, members: [] });
       fill(this.parts.alert);
       this.showLists();
     }
@@ -291,7 +320,7 @@ export class GradingView {
   showLists() {
     if (!this.current) return;
     const { parts, labels, question } = this;
-    const { students, student, answer, unavailable, unreleased } = this.current;
+    const { students, student, answer, unavailable, unreleased, members = [] } = this.current;
     const { state, grader } = students.find(({ id }) => id === student);
     Object.assign(question, { done: students.filter(isDone).length, total: students.length });
     const place = ({ assignment, notebook }) => (notebook === assignment ? assignment : `${assignment}/${notebook}`);
@@ -302,20 +331,26 @@ export class GradingView {
     Object.assign(parts.progress, { value: question.done, max: question.total });
     parts.count.textContent = format(labels.progress, question);
     parts.release.classList.toggle("fg-primary", unreleased);
-    const confirm = button(labels.confirm, () => { this.form.edit({}); this.focus(); });
+    const confirm = () => button(labels.confirm, () => { this.form.edit({}); this.focus(); });
+    const each = members.map((member) => `${member.student}: ${this.scoreText(member.score)}`).join(", ");
     fill(parts.notes,
       unavailable && notice("warning", unavailable),
-      answer && state === "changed" && notice("warning", labels.changed, confirm),
+      answer && state === "changed" && notice("warning", labels.changed, confirm()),
+      each && notice("warning", format(labels.membersDiffer, { each }), confirm()),
       state === "blank" && notice("info", labels.blank),
       grader && notice("warning", format(labels.alsoOpen, { grader })),
       (answer?.notes ?? []).map((note) => notice("warning", note)));
   }
 
+  scoreText(score) { return score === null ? "–" : this.number(score); }
+
   showStatus() {
     const { status, alert } = this.parts;
     const hasGrade = this.savedGrade && (this.savedGrade.score !== null || this.savedGrade.comment);
-    let state = hasGrade ? "saved" : "";
-    if (this.isUnsaved) state = alert.firstChild ? "unsaved" : "saving";
+    let state = "";
+    if (this.needsSaving) state = alert.firstChild ? "unsaved" : "saving";
+    else if (this.isUnsaved) state = "typing";
+    else if (hasGrade) state = this.current.isConfirmed ? "saved" : "unconfirmed";
     status.dataset.state = state;
     status.textContent = this.labels[state] ?? "";
   }
@@ -334,16 +369,19 @@ export class GradingView {
   showConflict() {
     const { labels, conflict, form } = this;
     const isNewAnswer = conflict.answer.digest !== this.current.answer.digest;
-    const side = (title, { score, earned, comment }, label, keepMine) => box("fg-side",
-      row(element("b", {}, `${title}: ${score === null ? "–" : this.number(score)}`),
-        earned && muted(`(${earned.map(this.number).join(" + ")})`),
-        box("fg-spacer"), button(label, () => this.resolveConflict(keepMine))),
-      element("pre", {}, comment));
+    const describe = (title, { student, score, earned, comment }) => [
+      row(element("b", {}, `${title}${student ? ` (${student})` : ""}: ${this.scoreText(score)}`),
+        earned && muted(`(${earned.map(this.number).join(" + ")})`)),
+      element("pre", {}, comment),
+    ];
+    const side = (title, grades, label, keepMine) => box("fg-side",
+      box("fg-spacer", ...grades.flatMap((grade) => describe(title, grade))),
+      button(label, () => this.resolveConflict(keepMine)));
     if (isNewAnswer) this.showAnswer(conflict.answer);
     fill(this.parts.alert, box("fg-notice fg-error fg-conflict",
       message(isNewAnswer ? labels.conflictAnswer : labels.conflict),
-      side(labels.theirs, conflict.grade, labels.keepTheirs, false),
-      side(labels.mine, form.grade, labels.keepMine, true)));
+      side(labels.theirs, conflict.members.length ? conflict.members : [conflict.grade], labels.keepTheirs, false),
+      side(labels.mine, [form.grade], labels.keepMine, true)));
   }
 
   // Shortcuts use physical keys, so they work with a Russian layout too.
