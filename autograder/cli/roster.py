@@ -6,6 +6,7 @@ import click
 
 from autograder.cli.common import _announce_wait, _echo_lines, _lock, command, echo
 from autograder.grades.enrollment import Enrollment
+from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
 from autograder.submissions.student_ids import key
 from autograder.workflow import locking, terms
@@ -39,6 +40,9 @@ def drop(students: tuple[str, ...], undo: bool) -> None:
     else:
         enrollment.dropped = sorted((dropped | requested).values())
         text = N_("Dropped {names}. Nothing was deleted; to undo this, run `faultlab drop --undo ID`.")
+    now = dict.fromkeys(requested.keys() - dropped.keys(), str(publishing.now()))
+    times = now | {key(student): time for student, time in enrollment.dropped_at.items()}
+    enrollment.dropped_at = {student: times[key(student)] for student in enrollment.dropped if key(student) in times}
     enrollment.write(course.grading)
     echo(_(text, names=", ".join(requested.values())))
 

@@ -4,6 +4,7 @@ An assignment is team work if `course.toml` says so, or if an LMS download had a
 recorded as soon as they have work, so regrouping the class later doesn't move grades that were already given.
 """
 
+import datetime
 import json
 from collections import defaultdict
 from collections.abc import Container
@@ -37,6 +38,7 @@ class Enrollment:
     dropped: list[str] = field(default_factory=list)
     roster_teams: dict[str, str] = field(default_factory=dict)  # each student's team name on the latest roster
     recorded: dict[str, list[Team]] = field(default_factory=dict)  # by assignment
+    dropped_at: dict[str, str] = field(default_factory=dict)  # in UTC. Earlier releases didn't record it.
 
     @classmethod
     def read(cls, grading: Path) -> "Enrollment":
@@ -44,7 +46,8 @@ class Enrollment:
         try:
             data = json.loads(path.read_bytes())
             recorded = {name: [Team(**team) for team in entries] for name, entries in data["recorded"].items()}
-            return cls([str(student) for student in data["dropped"]], dict(data["roster_teams"]), recorded)
+            dropped = [str(student) for student in data["dropped"]]
+            return cls(dropped, dict(data["roster_teams"]), recorded, dict(data.get("dropped_at", {})))
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -60,6 +63,16 @@ class Enrollment:
             return [team for team in recorded if team.from_lms]
         in_recorded_team = {key(member) for team in recorded for member in team.members}
         return [*recorded, *self.roster(without=in_recorded_team)]
+
+    def contributors(self, team: Team) -> list[str]:
+        """Return the members whose work counts for a team. A dropped one's does, unless nobody is left to get it."""
+        dropped, dated = set(map(key, self.dropped)), set(map(key, self.dropped_at))
+        if dropped.issuperset(map(key, team.members)):
+            return []
+        return [member for member in team.members if key(member) not in dropped - dated]
+
+    def was_enrolled(self, student: str, time: datetime.datetime) -> bool:
+        return all(str(time) < until for name, until in self.dropped_at.items() if key(name) == key(student))
 
     def roster(self, without: Container[str] = ()) -> list[Team]:
         members = defaultdict(list)
@@ -89,6 +102,14 @@ def teams(grading: Path, assignment: str) -> list[list[str]]:
     all_teams = enrollment.teams_for(assignment, is_team_work(grading, assignment))
     active = ([member for member in team.members if key(member) not in dropped_keys] for team in all_teams)
     return [members for members in active if len(members) > 1]
+
+
+def left_out(grading: Path, assignment: str) -> set[str]:
+    """Like `dropped`, but without the students whose work on this assignment still counts for their team."""
+    enrollment = Enrollment.read(grading)
+    all_teams = enrollment.teams_for(assignment, is_team_work(grading, assignment)) if enrollment.dropped_at else []
+    contributors = {key(member) for team in all_teams for member in enrollment.contributors(team)}
+    return set(map(key, enrollment.dropped)) - contributors
 
 
 def teammates(grading: Path, assignment: str, student: str) -> list[str]:

@@ -167,6 +167,9 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
     """Yield a row for each assignment and student, or `only` for one (assignment, student) pair.
 
     Students come from the gradebook, the submitted folder, and the exchange. Dropped students are left out."""
+    from autograder.grades import counting  # it needs the syllabus, which depends on this module
+
+    rule = counting.Rule(course.config, gradebook)
     dropped = enrollment.dropped(Path(course.root, "grading"))
     zone = submission_times.calendar_zone(Path(course.root))
     names = {student.id: {name: getattr(student, name) for name in _NAMES} for student in gradebook.students}
@@ -192,7 +195,17 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             except ValueError:  # includes nbgrader's MissingEntry
                 yield row
                 continue
-            _add_grade(row, course, assignment, submission, sent.get(student))
+            history = rule.histories(assignment.name).get(student)
+            _add_grade(
+                row,
+                course,
+                assignment,
+                submission,
+                history.unseen(sent.get(student, [])) if history else sent.get(student),
+            )
+            # With `only`, the gradebook lacks the other deadlines that the choice depends on.
+            if history and row["score"] is not None and not only and rule.has_changed(assignment.name, history):
+                row["status"] = OUTDATED
             row["late_span"] = calendar.lateness(submission.timestamp, row["late"], zone)
             yield row
 
@@ -283,17 +296,22 @@ def _collected(course: Any, assignment: str, only: str | None = None) -> set[str
 
 def _sent_with_teams(course: Any, assignment: str, spellings: Spellings, only: str | None) -> dict[str, _Versions]:
     """Return each student's submissions in the exchange, collected or not, including those of their teammates."""
-    teams = enrollment.teams(Path(course.root, "grading"), assignment)
-    sent = versions.by_student(versions.received(course.config, assignment, None if teams else only), spellings)
+    grading = Path(course.root, "grading")
+    roster = enrollment.Enrollment.read(grading)
+    has_teams = bool(roster.roster_teams or roster.recorded)
+    teams = roster.teams_for(assignment, enrollment.is_team_work(grading, assignment)) if has_teams else []
+    received = versions.received(course.config, assignment, None if teams else only)
+    sent = versions.by_student([one for one in received if roster.was_enrolled(one.student, one.time)], spellings)
     for team in teams:
-        if team_versions := sorted(version for member in team for version in sent.get(member, ())):
-            sent |= dict.fromkeys(team, team_versions)
+        members = [spellings.of(member) for member in roster.contributors(team)]
+        if team_versions := sorted(version for member in members for version in sent.get(member, ())):
+            sent |= dict.fromkeys(members, team_versions)
     return sent
 
 
 def _is_superseded(course: Any, submitted: Path, time: _Time, sent: _Versions | None) -> bool:
     """Whether the exchange has newer, different work that the next collection will take."""
-    if not time or not sent or course.config.ExchangeCollect.get("before_duedate"):
+    if not time or not sent:
         return False
     latest = sent[-1]
     if latest.time <= time or versions.same_work(submitted, [latest]):

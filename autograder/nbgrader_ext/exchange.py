@@ -26,8 +26,9 @@ from nbgrader.api import Gradebook, MissingEntry, Student
 from nbgrader.exchange import ExchangeError
 from nbgrader.exchange.default import ExchangeCollect, ExchangeFetchFeedback, ExchangeReleaseFeedback, ExchangeSubmit
 from nbgrader.utils import ignore_patterns, notebook_hash
+from traitlets.utils.importstring import import_item
 
-from autograder.grades import enrollment, submission_times
+from autograder.grades import enrollment, status, submission_times
 from autograder.nbgrader_ext import settings
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps, versions
@@ -126,6 +127,16 @@ class Collect(ExchangeCollect):
     # The verified time of each submission to copy, by its folder's name.
     _times: Mapping[str, datetime.datetime] = MappingProxyType({})
 
+    def start(self) -> None:
+        # A top-level import of `workflow` would be circular.
+        earlier_work = import_item("autograder.workflow.earlier_work")
+        course = import_item("autograder.workflow.course.Course")(Path(self.coursedir.root))
+        course.config = self.config
+        earlier_work.restore_latest(course, self.coursedir.assignment_id)
+        super().start()
+        for student, reason in earlier_work.choose(course, self.coursedir.assignment_id).items():
+            self.log.warning("%s: %s", student, reason)
+
     def do_copy(self, src: str, dest: str, log: Any = None) -> None:
         if self.get_size(src) > 1000 * self.coursedir.max_dir_size:
             self.log.error("%s is larger than %s kB and is not copied", src, self.coursedir.max_dir_size)
@@ -157,30 +168,23 @@ class Collect(ExchangeCollect):
             atomic_write(copy / submission_files.TIMESTAMP, _format_time(time))
 
     def init_src(self) -> None:
-        """Choose the version to collect for each learner."""
+        """Find each learner's latest work."""
         super().init_src()
         course = self.coursedir
         submitted = Path(course.format_path(course.submitted_directory, "*", course.assignment_id)).parents[1]
         spellings = Spellings([*known_students(course), *submission_files.students(submitted, "*")])
         received = self._received()
-        sent = versions.by_student(received, spellings)
-        grading = Path(course.root, "grading")
-        dropped = enrollment.dropped(grading)
-        teams = {key(member): team for team in enrollment.teams(grading, course.assignment_id) for member in team}
+        sent = status._sent_with_teams(course, course.assignment_id, spellings, only=None)
+        left_out = enrollment.left_out(Path(course.root, "grading"), course.assignment_id)
         self.src_records = []
         for student, theirs in sent.items():
-            if key(student) in dropped or not fnmatch.fnmatchcase(key(student), key(course.student_id or "*")):
+            if key(student) in left_out or not fnmatch.fnmatchcase(key(student), key(course.student_id or "*")):
                 continue
-            if team := teams.get(key(student)):
-                theirs = sorted(version for member in team for version in sent.get(spellings.of(member), ()))
-            on_time = [version for version in theirs if self.duedate and version.time <= self.duedate]
-            latest = (on_time if self.before_duedate and on_time else theirs)[-1]
+            latest = theirs[-1]
             first = versions.same_work(latest.path, theirs)[0]
             # A team's work is collected for the member who submitted it, and the others get a copy.
             if key(first.student) != key(student):
                 continue
-            if on_time and first not in on_time:
-                self.log.warning("%s: a late submission replaces the on-time one in %s", student, on_time[-1].path)
             record = {"username": student, "filename": first.path.name, "timestamp": first.time}
             # The student's folder may have a copy of anyone's work, from a team they've since left.
             self.src_records.append(record | {"latest": latest, "all": received})

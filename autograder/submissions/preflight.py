@@ -35,6 +35,11 @@ def inspect(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> san
     return examined
 
 
+def is_blank(path: Path, trusted: list[Trusted], released: Sequence[Data]) -> bool:
+    """Return whether a notebook is readable and has no answers."""
+    return _(_NO_ANSWERS) in inspect(path, trusted, released).findings
+
+
 def _has_own_code(cells: list[SubmittedCell], released: Sequence[Data]) -> bool:
     """Return whether the learner defined anything outside the answer cells."""
     provided = {"".join(cell["source"]).strip() for notebook in released for cell in notebook["cells"]}

@@ -269,8 +269,7 @@ def submission_warning(course: Course, assignment: str, student: str | None) -> 
     if not row["duedate"]:
         return None
     text = N_("The deadline was {due}. This submission is {time} late and may lose points.")
-    late_replaces = not course.config.ExchangeCollect.get("before_duedate")
-    return enrolled._describe_lateness(sent, _deadline(row), syllabus, text, late_replaces=late_replaces)
+    return enrolled._describe_lateness(sent, _deadline(row), syllabus, text)
 
 
 def _deadline(row: Row) -> datetime.datetime:

@@ -146,13 +146,13 @@ def late_warning(course: Course, assignment: str) -> str | None:
         "The deadline was {due}, so this submission is {time} late and may lose points. If you have an extension, it "
         "isn't shown here, but it applies when your work is graded."
     )
-    return _describe_lateness(submissions(course, assignment), deadline, course.syllabus, text, late_replaces=True)
+    return _describe_lateness(submissions(course, assignment), deadline, course.syllabus, text)
 
 
 def _describe_lateness(
-    sent: list[versions.Version], deadline: datetime.datetime, syllabus: Syllabus, late_text: str, late_replaces: bool
+    sent: list[versions.Version], deadline: datetime.datetime, syllabus: Syllabus, late_text: str
 ) -> str | None:
-    """Return a warning if the last submission is past `deadline`. `late_replaces` means it replaces an on-time one."""
+    """Return a warning if the last submission is past `deadline`."""
     if not sent or sent[-1].time <= deadline:
         return None
     due = syllabus.local(deadline)
@@ -161,6 +161,10 @@ def _describe_lateness(
         text = N_("The deadline was {due}, but this work hasn't changed since {when}, so it's still on time.")
         return _(text, due=due, when=syllabus.local(first_sent))
     warning = _(late_text, due=due, time=calendar.between(deadline, first_sent, syllabus.timezone))
-    if late_replaces and sent[0].time <= deadline:
-        warning += " " + _("This replaces your on-time submission. To undo that, submit the earlier version again.")
+    if sent[0].time <= deadline:
+        text = N_(
+            "It replaces your on-time submission, unless it can only score zero. To undo that, submit the earlier "
+            "version again."
+        )
+        warning += " " + _(text)
     return warning

@@ -18,16 +18,22 @@ def _fresh_scratch_path(course: Course) -> Path:
     return scratch
 
 
+def copy_files(source: Path, target: Path) -> None:
+    """Copy a submission to a new folder, without the secret, which belongs to whoever submitted it."""
+    target.mkdir(parents=True)
+    for path in [*files.entries(source), source / files.TIMESTAMP, source / files.COPIES, source / receipts.FILE]:
+        if path.is_file() and not path.is_symlink():
+            copied = target / path.relative_to(source)
+            copied.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy2(path, copied)
+            copied.chmod(copied.stat().st_mode | 0o600)  # a student chooses the permissions in the exchange
+
+
 def copy(course: Course, source: Path, target: Path, origin: provenance.Origin) -> Path | None:
     """Replace a submission with a copy of `source`. Returns where the previous one went, if there was one."""
     scratch = _fresh_scratch_path(course)
-    scratch.mkdir()
+    copy_files(source, scratch)
     source_time, target_time = (timestamps.written_in(path / files.TIMESTAMP) for path in (source, target))
-    for path in [*files.entries(source), source / files.TIMESTAMP, source / files.COPIES, source / receipts.FILE]:
-        if path.is_file() and not path.is_symlink():
-            copied = scratch / path.relative_to(source)
-            copied.parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(path, copied)
     # The same timestamp means that this corrects the member's own submission, so they keep its feedback secret.
     if source_time == target_time and (target / files.SECRET).is_file():
         shutil.copy2(target / files.SECRET, scratch)

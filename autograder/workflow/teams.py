@@ -8,12 +8,13 @@ import datetime
 from pathlib import Path
 from typing import NamedTuple
 
+from autograder.grades import enrollment
 from autograder.grades.enrollment import Enrollment, Team
 from autograder.grades.team_names import is_placeholder
 from autograder.submissions import files, provenance, swapping, timestamps, versions
 from autograder.submissions.provenance import Origin
 from autograder.submissions.student_ids import key
-from autograder.workflow import regrouping, team_choice, team_scores
+from autograder.workflow import earlier_work, regrouping, team_choice, team_scores
 from autograder.workflow.course import Course, run_step
 from autograder.workflow.unmarked_copies import Authors
 from faultlab.i18n import N_, _
@@ -35,21 +36,33 @@ class _Undecided(Exception):
 
 
 def share(course: Course, assignment: str, blocked: dict[str, str] | None = None) -> list[str]:
-    """Copy each team's latest work and its extension to its members. Returns notes for the instructor.
+    """Copy each team's latest work and its extension to its members, and put the work that counts in place.
 
-    If it's unclear which work is the latest, each member is added to `blocked` with the reason."""
+    Returns notes for the instructor. If it's unclear which work is the latest, each member is added to `blocked` with
+    the reason."""
     from autograder.workflow import team_extensions
 
+    earlier_work.restore_latest(course, assignment)
     notes = regrouping.settle(course, assignment)
     if notes and (course.exchange / "inbound").is_dir():
         # A former team's copy may have kept the student's own work from being collected.
         run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
-    notes += _share_work(course, assignment, {} if blocked is None else blocked)
-    return notes + team_extensions.share(course, assignment)
+        earlier_work.restore_latest(course, assignment)
+    work_notes = _share_work(course, assignment, {} if blocked is None else blocked)
+    extension_notes = team_extensions.share(course, assignment)
+    passed_over = earlier_work.choose(course, assignment)
+    # Where earlier work counts, saying that the latest was shared would only mislead.
+    notes += [note for members, note in work_notes if passed_over.keys().isdisjoint(members)]
+    notes += extension_notes
+    for reason in dict.fromkeys(passed_over.values()):
+        notes.append(", ".join(student for student in passed_over if passed_over[student] == reason) + f": {reason}")
+    return notes
 
 
-def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> list[str]:
-    """Share the work within each team, and record the teams that have any, so later rosters don't change them."""
+def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> list[tuple[list[str], str]]:
+    """Share the work within each team, and record the teams that have any, so later rosters don't change them.
+
+    Returns notes, each with the members whose latest work it's about, if any."""
     roster = Enrollment.read(course.grading)
     is_team_work = course.syllabus.has_teams(assignment)
     teams = roster.teams_for(assignment, is_team_work)
@@ -59,7 +72,7 @@ def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> lis
     dropped = set(map(key, roster.dropped))
     accounted_for = dropped | {key(member) for team in teams for member in team.members}
     unassigned = [name for name in files.students(submitted, assignment) if key(name) not in accounted_for]
-    notes = []
+    notes: list[tuple[list[str], str]] = []
     if is_team_work and unassigned:
         # Record each as a team of one. Otherwise, joining a team for a later assignment would replace this work.
         teams += [Team("", [student]) for student in unassigned]
@@ -67,13 +80,12 @@ def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> lis
             "These students aren't on a team, so they're graded individually: {names}. To change that, run "
             "`faultlab import --roster FILE --assignment {name}` with a roster that has a Team column."
         )
-        notes.append(_(text, names=", ".join(unassigned), name=assignment))
+        notes.append(([], _(text, names=", ".join(unassigned), name=assignment)))
 
     recorded = roster.recorded.setdefault(assignment, [])
-    sent = versions.received(course.config, assignment)
+    sent = [one for one in versions.received(course.config, assignment) if roster.was_enrolled(one.student, one.time)]
     authors = Authors(course, assignment)
     for team in teams:
-        notes += _dropped_note(team, sent, dropped)
         if not any((submitted / member / assignment).is_dir() for member in team.members):
             continue
         if len(team.members) > 1:
@@ -82,62 +94,42 @@ def _share_work(course: Course, assignment: str, blocked: dict[str, str]) -> lis
                     '{names} share a grade as the team "{team}", which looks like a placeholder. To separate them, run '
                     "`faultlab import --roster FILE --assignment {name}` with your team list, and grade again."
                 )
-                notes.append(_(text, names=", ".join(team.members), team=team.name, name=assignment))
+                notes.append(([], _(text, names=", ".join(team.members), team=team.name, name=assignment)))
             try:
-                notes += _share_within(course, assignment, team, dropped, authors, sent)
+                shared = _share_within(course, assignment, team, roster.contributors(team), authors, sent)
             except _Undecided as reason:
                 blocked |= {member: str(reason) for member in team.members if key(member) not in dropped}
                 continue
+            notes += [(team.members, note) for note in shared]
         if team not in recorded:
             recorded.append(team)
     roster.write(course.grading)
     return notes
 
 
-def _dropped_note(team: Team, sent: list[versions.Version], dropped: set[str]) -> list[str]:
-    """Warn if dropping a member kept the team's latest work from being collected."""
-    last_sent = {key(version.student): version.time for version in sent}
-    sent_at = {member: last_sent[key(member)] for member in team.members if key(member) in last_sent}
-    last_sender = max(sent_at, key=lambda member: sent_at[member], default="")
-    if key(last_sender) not in dropped or dropped.issuperset(map(key, team.members)):
-        return []
-    if any(state.endswith(f" {sent_at[last_sender]} UTC") for state in team.shared.values()):
-        return []
-    text = N_(
-        "{team}: the latest submission is from {student}, who was dropped, so it wasn't collected. To count it, run "
-        "`faultlab drop --undo {student}`, grade, and drop them again."
-    )
-    return [_(text, team=team.name, student=last_sender)]
-
-
-def _superseded_times(course: Course, assignment: str, sent: list[versions.Version], members: set[str]) -> set[str]:
+def _superseded_times(sent: list[versions.Version], members: set[str]) -> set[str]:
     """Return the timestamps that wouldn't have been collected if `members` had always been one team."""
     sent = sorted(version for version in sent if key(version.student) in members)
     if not sent:
         return set()
-    candidates = sent
-    if course.config.ExchangeCollect.get("before_duedate"):
-        with course.api.gradebook as gradebook:
-            due = gradebook.find_assignment(assignment).duedate
-        candidates = [version for version in sent if due and version.time <= due] or sent
-    chosen = versions.same_work(candidates[-1].path, sent)[0]
+    chosen = versions.same_work(sent[-1].path, sent)[0]
     return {f"{version.time} UTC" for version in sent if version.time != chosen.time}
 
 
 def _share_within(
-    course: Course, assignment: str, team: Team, dropped: set[str], authors: Authors, sent: list[versions.Version]
+    course: Course, assignment: str, team: Team, contributors: list[str], authors: Authors, sent: list[versions.Version]
 ) -> list[str]:
     """Choose the submission that counts for a team, and copy it to the other members. Returns notes."""
     is_new_team = not team.shared  # its work has never been shared
     if not is_new_team:
         authors.mark(team, former_teams=False)
     all_work = [_work_of(member, course.grading / "submitted" / member / assignment) for member in team.members]
-    enrolled_work = [work for work in all_work if key(work.member) not in dropped]
+    enrolled_work = [work for work in all_work if work.member in contributors]
     eligible = [work for work in enrolled_work if work.state and not authors.is_outside(team, work.timestamp)]
     if not eligible:
         return []
     if is_new_team:
-        superseded = _superseded_times(course, assignment, sent, {key(work.member) for work in enrolled_work})
+        superseded = _superseded_times(sent, {key(work.member) for work in enrolled_work})
         eligible = _starting_work(eligible, superseded)
     # A correction, or a return to earlier work, counts even though its timestamp isn't the latest.
     changed = [work for work in eligible if work.state != team.shared.get(work.member)]
@@ -154,10 +146,11 @@ def _share_within(
 
     notes = []
     author = source.origin.author
-    if receivers:
+    dropped = enrollment.dropped(course.grading)
+    if named := [member for member in receivers if key(member) not in dropped]:
         text = N_("{team}: the submission from {student} also counts for {names}.")
         sender = author if author and author not in receivers else source.member
-        notes.append(_(text, team=team.name, student=sender, names=", ".join(receivers)))
+        notes.append(_(text, team=team.name, student=sender, names=", ".join(named)))
     if changed and author != source.member:
         provenance.write(source.folder, source.origin)  # the next correction is compared with this one
     for member, work in receivers.items():

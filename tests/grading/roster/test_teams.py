@@ -96,8 +96,9 @@ def test_a_team_shares_its_grade_extension_and_feedback(teamed):
         shutil.copytree(sent, course.cache / sent.name.removesuffix("+random"))
     teamed.hand_in("ann", teamed.work(), when="2026-01-02 10:00:00")
     assert "Can't deliver" not in teamed("grade", "counter", "--jobs", "1")
-    assert teamed.scores() == {"ann": "0.0", "bob": "0.0", "cy": "", "di": ""}
+    assert teamed.scores() == {"ann": "1.0", "bob": "1.0", "cy": "", "di": ""}
     assert "teammates: ann" in teamed("deadline", "counter", "--extend", "2d", "--student", "bob")
+    teamed("grade", "counter", "--jobs", "1")
     assert teamed.scores() == {"ann": "5.0", "bob": "5.0", "cy": "", "di": ""}
     assert [page.read_text("utf-8") for page in team_feedback.fetch_feedback(course, "counter")] == [teamed.page("bob")]
 
@@ -121,12 +122,20 @@ def test_a_dropped_student_stays_out_until_the_drop_is_undone(school):
     assert school.scores()["ann"] == "5.0"
 
 
-def test_a_dropped_member_neither_gives_nor_gets_work(teamed):
+@pytest.mark.parametrize("is_collected", [False, True])
+def test_a_team_keeps_what_a_member_submitted_before_being_dropped(teamed, is_collected):
     teamed.hand_in("bob", teamed.work("bob's"), when="2026-01-01 10:00:00")
     teamed.hand_in("ann", teamed.work("ann's"), when="2026-01-02 10:00:00")
+    if is_collected:
+        collect(teamed)
     teamed("drop", "ann")
-    assert "Red: the latest submission is from ann, who was dropped" in collect(teamed)
-    assert teamed.labels() == {"bob": "bob's"}
+    teamed.hand_in("ann", teamed.work("afterward"), when="2999-01-01 10:00:00")
+    collect(teamed)
+    assert teamed.labels()["bob"] == "ann's"
+    for label, when in [("newer", "03"), ("ann's", "04")]:
+        teamed.hand_in("bob", teamed.work(label), when=f"2026-01-{when} 10:00:00")
+        collect(teamed)
+        assert teamed.labels()["bob"] == label
 
 
 def test_a_corrupted_record_is_reported_in_one_line(school):

@@ -65,23 +65,27 @@ def test_unchanged_work_stays_on_time_and_gets_feedback_on_its_latest_submission
 
 
 def test_late_work_that_replaces_on_time_work_is_reported_and_can_be_reverted(course):
+    (course.root / "course.toml").write_text("[assignments.counter]\nweight = 1\n[late]\npercent_per_day = 1\n")
     faultlab("deadline", "counter", "--due", DUE)
     course.hand_in("ann", course.filled(), when=ON_TIME)
     course.hand_in("ann", course.filled(why="Second thoughts."), when=LATE)
     report = "ann: a late submission replaced the on-time one from 2026-01-02 00:00 UTC"
-    assert report in grade() and report in faultlab("deadline", "counter") and scores(course) == {"ann": 0}
+    assert report in grade() and report in faultlab("deadline", "counter") and 0 < scores(course)["ann"] < 5
     course.hand_in("ann", course.filled(), when=LATER)
     assert course.grades()["ann"]["status"] == "newer work waits"
     assert report not in grade() and scores(course) == {"ann": 5}
 
 
-def test_a_course_can_collect_the_last_submission_before_the_due_date(course):
+@pytest.mark.parametrize(
+    "setting", ["ExchangeCollect.before_duedate = True", "LateSubmissionPlugin.penalty_method = 'zero'"]
+)
+def test_nbgraders_own_settings_can_refuse_late_work(course, setting):
     with (course.root / "nbgrader_config.py").open("a") as file:
-        file.write("c.ExchangeCollect.before_duedate = True\n")
+        file.write(f"c.LateSubmissionPlugin.penalty_method = 'none'\nc.{setting}\n")
     faultlab("deadline", "counter", "--due", DUE)
     course.hand_in("ann", course.filled(), when=ON_TIME)
     course.hand_in("ann", course.filled(why="Second thoughts."), when=LATE)
-    instructor.collect(course.course(), "counter")
+    assert course.course().api.collect("counter")["success"]  # Formgrader's button
     assert (course.root / "grading/submitted/ann/counter/timestamp.txt").read_text().startswith(ON_TIME)
 
 

@@ -11,7 +11,6 @@ import pytest
 from click.testing import CliRunner
 
 from autograder.cli import main
-from autograder.workflow import grading_state
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
 
@@ -135,10 +134,6 @@ def test_a_grade_says_when_newer_work_waits(graded):
     graded.hand_in("by_exchange", graded.filled(graded.WRONG), when="2026-01-03 03:04:05")
     line = next(line for line in faultlab("progress").splitlines() if line.startswith("by_exchange"))
     assert line.endswith("5 of 10  newer submission awaiting grading")
-    course = graded.course()
-    course.config.ExchangeCollect.before_duedate = True  # then what came later does not count
-    (row,) = grading_state.rows(course, ("counter", "by_exchange"))
-    assert row["status"] == "manual grading pending"
 
 
 def test_a_time_that_no_longer_holds_leaves_the_gradebook(graded):
