@@ -286,6 +286,8 @@ def export(
 @click.option(
     "--timezone", metavar="ZONE", help=N_("Time zone of the imported times (default: the one in course.toml).")
 )
+@click.option("--on-time", is_flag=True, help=N_("Count the work that has no submission time as on time."))
+@click.option("--dismiss", is_flag=True, help=N_("Stop waiting for a student's work that couldn't be imported."))
 @click.option("--dry-run", is_flag=True, help=N_("Show what the import would do, without changing anything."))
 def import_(
     source: Path | None,
@@ -294,14 +296,30 @@ def import_(
     student: str | None,
     times: Path | None = None,
     timezone: str | None = None,
+    on_time: bool = False,
+    dismiss: bool = False,
     dry_run: bool = False,
 ) -> None:
-    from autograder.lms.imports.importing import import_work
+    from autograder.lms.imports import importing
 
     course = Course()
     course.require_staff()
-    result = import_work(
-        course, source, roster, assignment, student, _announce_wait, times=times, timezone=timezone, dry_run=dry_run
+    if dismiss:
+        if not (assignment and student) or any((source, roster, times, on_time, dry_run)):
+            raise click.UsageError(_("Use --dismiss with --assignment and --student, and nothing else."))
+        _echo_lines([importing.dismiss(course, assignment, student, _announce_wait)])
+        return
+    result = importing.import_work(
+        course,
+        source,
+        roster,
+        assignment,
+        student,
+        _announce_wait,
+        times=times,
+        timezone=timezone,
+        on_time=on_time,
+        dry_run=dry_run,
     )
     _echo_lines(result.told)
     _echo_lines(result.left, err=True)

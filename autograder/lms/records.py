@@ -34,6 +34,7 @@ class Records:
     _upload_ids: dict[str, int] = field(default_factory=dict)  # same keys: the highest Canvas file ID imported
     _zones: dict[str, list[str]] = field(default_factory=dict)  # by assignment: the zones that times were read in
     _ungranted: set[str] = field(default_factory=set)  # submissions whose extension came before the due date was set
+    dismissed: dict[str, list[str]] = field(default_factory=dict)  # same keys: the digests of work not to hold again
 
     @classmethod
     def read(cls, course: Course) -> "Records":
@@ -47,7 +48,8 @@ class Records:
             held, upload_ids = dict(data.get("held", {})), dict(data.get("upload_ids", {}))
             zones, ungranted = dict(data.get("zones", {})), set(data.get("ungranted", []))
             imported = dict(data["imported"])
-            return cls(people, imported, pending, contested, unconfirmed, held, upload_ids, zones, ungranted)
+            dismissed = {key: list(digests) for key, digests in data.get("dismissed", {}).items()}
+            return cls(people, imported, pending, contested, unconfirmed, held, upload_ids, zones, ungranted, dismissed)
         except FileNotFoundError:
             return cls()
         except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -61,6 +63,7 @@ class Records:
         data["pending"] = {key: versions for key, versions in self.pending.items() if versions}
         data["contested"] = {key: choices for key, choices in self._contested.items() if choices}
         data["held"] = self._held
+        data["dismissed"] = self.dismissed
         data["upload_ids"] = self._upload_ids
         data["zones"] = self._zones
         data["ungranted"] = sorted(self._ungranted)

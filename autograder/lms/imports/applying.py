@@ -7,9 +7,12 @@ and can tell which submissions have been corrected since.
 from collections import defaultdict
 
 from autograder.lms import records
+from autograder.lms.imports import holds
 from autograder.lms.imports.placing import Outcome, place, version_of
 from autograder.lms.imports.planning import Planner
 from autograder.lms.imports.review import Arrival, Review, file_problem
+from autograder.submissions import provenance, receipts
+from autograder.submissions.files import fingerprint
 from autograder.submissions.provenance import Origin
 from autograder.submissions.swapping import state_of
 from autograder.workflow import deadlines, reassigning, regrouping, team_choice, team_extensions
@@ -21,6 +24,7 @@ def apply(plan: Planner) -> None:
     plan.written_times.save()
     for review in plan.reviews:
         _record_pending(review)
+    _add_holds(plan)
     saved.write(course)  # just once, because saving after each student would take quadratic time
     records.enter(course, plan.people, plan.in_gradebook)
     if plan.timing.worksheet:
@@ -32,9 +36,12 @@ def apply(plan: Planner) -> None:
             changes.save_times()
             for arrival in _accepted(review):
                 _place(review, arrival)
+            _save_receipts(review)
             for student in review.chosen:
                 _choose(course, review, student)
+            _end_holds(review)  # only now, so that a crash can't leave the old work looking final
     finally:
+        _add_holds(plan)
         saved.write(course)
     for changes in plan.time_changes:
         plan.report.told += changes.update_gradebook()
@@ -42,6 +49,43 @@ def apply(plan: Planner) -> None:
 
 def _accepted(review: Review) -> list[Arrival]:
     return [arrival for arrival in review.arrivals.values() if not (arrival.held or arrival.is_passed_over)]
+
+
+def _add_holds(plan: Planner) -> None:
+    for review in plan.reviews:
+        for arrival in review.arrivals.values():
+            if arrival.held:
+                holds.add(plan.saved, arrival.key, holds.digest_of_work(arrival.work))
+        for student in review.with_newer_work():
+            plan.saved._held.setdefault(f"{student}/{review.assignment}", "")
+    for key, digest in plan.refusals.items():
+        holds.add(plan.saved, key, digest)
+
+
+def _end_holds(review: Review) -> None:
+    held = review.saved._held
+    for arrival in review.arrivals.values():
+        if arrival.held:
+            continue
+        if review.force:
+            holds.dismiss(review.saved, review.members(arrival.student), review.assignment)
+        elif arrival.key in held:
+            # Without a digest, the hold came from a worksheet, so it takes one to show that this is the latest work.
+            is_the_held_work = held[arrival.key] == arrival.digest if held[arrival.key] else review.timing.is_complete
+            if arrival.is_placed or is_the_held_work:
+                del held[arrival.key]
+
+
+def _save_receipts(review: Review) -> None:
+    for student, receipt in review.receipts.items():
+        arrival, own = review.arrivals.get(student), review.current(student).folder
+        if (arrival and arrival.held) or not own.is_dir():
+            continue
+        receipts.write(own, receipt)
+        for folder in map(review.folder, review.members(student)):
+            origin = provenance.read(folder)
+            if origin and origin.author == student and fingerprint(folder) == fingerprint(own):
+                receipts.write(folder, receipt)
 
 
 def _record_pending(review: Review) -> None:

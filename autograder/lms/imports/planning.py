@@ -1,7 +1,7 @@
 """Plans an import in memory: who's in the class, whose work each file is, and what happens to it."""
 
 import copy
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection
 from dataclasses import replace
 from itertools import product
@@ -9,7 +9,7 @@ from pathlib import Path
 
 from autograder.grades.enrollment import Enrollment
 from autograder.lms import records, tables
-from autograder.lms.imports import strays
+from autograder.lms.imports import holds, strays
 from autograder.lms.imports import timing as imports_timing
 from autograder.lms.imports.archives import File
 from autograder.lms.imports.import_times import ImportTimes, Plan
@@ -53,11 +53,13 @@ class Planner:
         self.timing = imports_timing.Timing()
         self.revealed: list[anonymous.Reveal] = []
         self.reviews: list[Review] = []
+        self.refusals: dict[str, str] = {}  # by "<student>/<assignment>": the digest of work that can't be imported
         self.time_changes: list[TimeChanges] = []
         self._enrolled = copy.deepcopy(self.people.known)
         self._teams_before = Enrollment.read(course.grading)
         self._has_unconfirmed = False
-        self._unreadable: list[Person] = []  # senders in an LMS download
+        # What can't be imported, with its assignment if that's known.
+        self._refused: list[tuple[Parcel, str]] = []
 
         sheet = request.worksheet
         if sheet and sheet.is_anonymous:
@@ -96,7 +98,8 @@ class Planner:
         people, force = self.people, student is not None
         reader = Reader(self.course)
         canvas_ids = {person.canvas for person in people.known.values()}
-        parcels = Sorter(self.course.assignments(), people.knows, reader.answers, canvas_ids).parcels(files)
+        sorter = Sorter(self.course.assignments(), people.knows, reader.answers, canvas_ids)
+        parcels = sorter.parcels(files)
         senders = [Person(last_name=student)] if student else [parcel.sender for parcel in parcels if parcel.sender]
         self._meet(parcels)
         self.saved._unconfirmed = admission.confirm(self.saved._unconfirmed, senders, people)
@@ -105,7 +108,8 @@ class Planner:
             parcels = [parcel_of(self.membership, student, parcels, files)]
             if parcels[0].sender and student in group_members(self.membership, parcels[0].sender):
                 student = None  # it's still the whole group's work
-        plan = self._claims([self.written_times.in_utc(parcel) for parcel in parcels], reader, student)
+        contents = holds.Parcels(self.membership, sorter, reader, list(map(self.written_times.in_utc, parcels)))
+        plan = self._claims(contents, student)
         self._reveal()
         self.report.told += self.written_times.keep_recorded(plan, self.saved.imported, force)
         self.timing = imports_timing.read(self.course, self._request, self.membership, plan)
@@ -114,11 +118,12 @@ class Planner:
             owners = anonymous.owners(people)
             for number in owners.keys() & {row.number for row in self.timing.worksheet.participants}:
                 people.assign(owners[number], Person(participants={number: []}), [self.timing.assignment])
+        if student and not files:
+            self._limit_times_to(student)
+        self._hold_refused(contents, plan, student)
         self._report_people()
         self.report.told += self.timing.notes
         affected = {self.timing.assignment, *(name for _student, name in plan)} - {""}
-        if len(affected) == 1:
-            self._remember_unreadable(*affected)
         recorded = self.membership.enrollment.recorded
         affected.update(name for name, teams in self._teams_before.recorded.items() if teams != recorded[name])
         for assignment in sorted(affected):
@@ -136,14 +141,30 @@ class Planner:
             )
             raise CourseError(_(text, path=sheet.path, name=self.timing.assignment))
 
-    def _remember_unreadable(self, assignment: str) -> None:
-        """Without a reminder, an earlier draft or a teammate's would pass for the final work."""
-        by_number = anonymous.owners(self.people)
-        by_canvas_id = {person.canvas: person.id for person in self.people.known.values() if person.canvas}
-        for sender in self._unreadable:
-            student = by_canvas_id.get(sender.canvas) or by_number.get(next(iter(sender.participants), ""))
-            for member in group_members(self.membership, sender) or filter(None, [student]):
-                self.saved._held[f"{member}/{assignment}"] = ""
+    def _limit_times_to(self, label: str) -> None:
+        student = self.people.spelling(label)
+        if student not in self.people.known:
+            raise CourseError(_("Unknown student {student}. Run `faultlab progress` to see the IDs.", student=label))
+        self.timing.confirmed = student
+        self.timing.dates = {listed: dates for listed, dates in self.timing.dates.items() if listed == student}
+
+    def _hold_refused(self, contents: holds.Parcels, plan: Plan, student: str | None) -> None:
+        default = self.timing.assignment or strays.most_common(Counter(name for _student, name in plan))
+        for parcel, known in self._refused:
+            name = known or self._request.assignment or contents.assignment_of(parcel, default)
+            if not name:
+                if student or parcel.sender:
+                    self.report.left.append(_(holds.WHICH_ASSIGNMENT, name=parcel.where))
+                continue
+            senders = [student] if student else contents.senders(parcel, name, only_known=self._has_roster)
+            for sender in self.membership.enrolled(senders):
+                is_attachment = parcel.sender is None and (sender, name) in plan  # ann.pdf beside ann.ipynb
+                if sender in self.people.known and not is_attachment:
+                    self.refusals[f"{sender}/{name}"] = holds.digest_of(parcel)
+
+    @property
+    def _has_roster(self) -> bool:
+        return bool(self.saved._unconfirmed) or any(person.listed for person in self.people.known.values())
 
     def _meet(self, parcels: list[Parcel]) -> None:
         downloads = defaultdict(list)  # senders by folder; within one download, equal names are different people
@@ -153,19 +174,15 @@ class Planner:
         for senders in downloads.values():
             self.people.meet(senders)
 
-    def _claims(self, parcels: list[Parcel], reader: Reader, student: str | None) -> Plan:
+    def _claims(self, contents: holds.Parcels, student: str | None) -> Plan:
         """Return the parcels that claim each (student, assignment). Those that can't be imported are reported."""
-        has_roster = bool(self.saved._unconfirmed) or any(person.listed for person in self.people.known.values())
+        has_roster, downloads = self._has_roster, contents.downloads
         owners = anonymous.owners(self.people)
         plan: Plan = defaultdict(list)
-        submissions = []
-        for parcel in parcels:
-            try:
-                submissions.append((parcel, reader.works(parcel)))
-            except CourseError as error:
-                self._leave(parcel, error)
-        downloads = strays.Downloads(submissions)
-        for parcel, all_works in submissions:
+        for parcel, error in contents.unreadable:
+            self.report.leave(parcel, error)
+            self._refused.append((parcel, ""))
+        for parcel, all_works in contents.readable:
             works = self._wanted(parcel, all_works, downloads)
             if not works:
                 continue
@@ -177,7 +194,7 @@ class Planner:
                 else:
                     authors = self._authors(parcel, assignments, has_roster, owners)
             except CourseError as error:
-                self._leave(parcel, error)
+                self.report.leave(parcel, error)
                 continue
             for author, work in product(self.membership.enrolled(authors), works):
                 upload = upload_of(parcel._uploads, work.files)
@@ -195,14 +212,10 @@ class Planner:
                 continue
             text = N_("This submission is for {other}, not {name}. To import it, omit --assignment.")
             self.report.leave(parcel, _(text if wanted else strays.SKIPPED, other=work.assignment, name=expected))
-        if not (kept or wanted) and parcel.sender:
-            self._unreadable.append(parcel.sender)
+        uploaded_to = downloads.assignment_of(parcel, works[0])
+        if not kept and wanted in (None, uploaded_to):
+            self._refused.append((parcel, uploaded_to))
         return kept
-
-    def _leave(self, parcel: Parcel, error: CourseError) -> None:
-        self.report.leave(parcel, error)
-        if parcel.from_lms and parcel.sender and not isinstance(error, Unclear):
-            self._unreadable.append(parcel.sender)
 
     def _authors(
         self, parcel: Parcel, assignments: Collection[str], has_roster: bool, owners: dict[str, str]
@@ -258,6 +271,8 @@ class Planner:
             text = N_("More than one submission matches {student}. Import each one separately with --student.")
             for parcel, _work in claims:
                 self.report.leave(parcel, _(text, student=student))
+            rivals = [file for parcel, _work in claims for file in parcel.files]
+            self.refusals[f"{student}/{name}"] = holds.digest_of(Parcel("", None, rivals))
         review.decide()
         regrouped: set[str] = set()
         for team in self._teams_before.recorded.get(assignment, []):
@@ -269,8 +284,9 @@ class Planner:
                 if not team.from_lms and not former_ids.keys().isdisjoint(team.members):
                     regrouped.update(team.members)  # their anonymous work was graded individually
                 team_review.settle(review, team, is_regrouped=team.members[0] in regrouped)
-        review.remember_open_questions()
+        review.remember_ungranted()
         changes = TimeChanges(self.course, review, regrouped, earlier_schedule)
+        changes.check_corrections()
         self.report.told += changes.lines()
         self.reviews.append(review)
         self.time_changes.append(changes)

@@ -4,7 +4,6 @@ If the files don't settle when work was submitted, or which teammate's work coun
 student, and the instructor is told what to supply.
 """
 
-import contextlib
 import datetime
 import errno
 from collections.abc import Container
@@ -21,19 +20,16 @@ from autograder.lms.imports.outcomes import CHANGES_WORK, Outcome, digest_of, is
 from autograder.lms.imports.upload_dates import CLEARLY_LATER_S, UPLOAD_S, ZONES_APART_MAX_S
 from autograder.lms.imports.uploads import upload_of
 from autograder.lms.records import Records
-from autograder.submissions import files, provenance, timestamps
-from autograder.workflow import regrouping, team_choice
+from autograder.submissions import files, provenance, receipts, timestamps
+from autograder.submissions.receipts import Receipt
+from autograder.workflow import regrouping
 from autograder.workflow.course import CourseError
 from autograder.workflow.schedule import Schedule
 from faultlab.i18n import N_, _
 
 NO_TIME = N_(
-    "It has no submission time, and the late penalty for {student} depends on that. Import it with --times FILE, or "
-    "with Moodle's current grading worksheet as --roster."
-)
-NO_CANVAS_TIME = N_(
-    "Canvas downloads have no submission times, and the late penalty for {student} depends on one. Import it with "
-    "--times FILE, a CSV file with the columns `student` and `submitted`."
+    "It has no submission time, so it may be late, and it would replace earlier work from {student}. Import it with "
+    "Moodle's current grading worksheet as --roster, with --times FILE, or with --student {student} --on-time."
 )
 STALE_TIME = N_(
     "The time listed for {student} belongs to another version of their work. Get the submissions and their times "
@@ -108,12 +104,14 @@ class Review:
     # For work that stays in place: its new times, and the listed times that weren't applied.
     new_times: dict[str, str] = field(default_factory=dict)
     ignored_times: dict[str, str] = field(default_factory=dict)
+    receipts: dict[str, Receipt] = field(default_factory=dict)  # for work without a time
     # For the teams that this import affects: whose work counts for each member, and those authors if it decided that.
     counted: dict[str, str] = field(default_factory=dict)
     chosen: list[str] = field(default_factory=list)
 
     def __post_init__(self) -> None:
         self.team_of = {member: team for team in self.teams for member in team.members}
+        self._now = calendar.as_utc(datetime.datetime.now(datetime.UTC))
 
     def folder(self, student: str) -> Path:
         return self.submitted / self.former_ids.get(student, student) / self.assignment
@@ -149,13 +147,6 @@ class Review:
             return time_in_folder(self.folder(student))
         return self.own_time(student) if current.folder.is_dir() else None
 
-    def _time_before(self, student: str) -> str:
-        """Return the time of the work that counts now, even if the team hasn't shared it yet."""
-        members = self.members(student)
-        folders = [self.folder(member) for member in members]
-        chosen = [folder for folder in folders if team_choice.is_chosen(folder, members)]
-        return max(map(time_in_folder, chosen or folders))
-
     def contested(self, student: str) -> dict[str, bool]:
         return self.saved._contested.setdefault(f"{student}/{self.assignment}", {})
 
@@ -174,37 +165,43 @@ class Review:
                 self._decide(arrival)
             except OSError as error:
                 arrival.held = file_problem(error)
-        if not self.force:
-            listed = {member for student in self.timing.dates for member in self.members(student)}
-            for student in listed - self.arrivals.keys():
-                self._retime_absent(student)
+        if self.force and not self.timing.confirmed:
+            return
+        listed = {member for student in self.timing.dates for member in self.members(student)}
+        for student in listed - self.arrivals.keys():
+            self._retime_absent(student)
+        if self.timing.rest_on_time:
+            self._vouch_for_the_rest()
 
-    def remember_open_questions(self) -> None:
-        for arrival in self.arrivals.values():
-            with contextlib.suppress(OSError):
-                self._remember_hold(arrival)
+    def _vouch_for_the_rest(self) -> None:
+        confirmed = self.timing.confirmed
+        for student in self.members(confirmed) if confirmed else files.students(self.submitted, self.assignment):
+            folder, arrival = self.current(student).folder, self.arrivals.get(student)
+            if self.own_time(student) or not folder.is_dir() or (arrival and arrival.is_placed):
+                continue
+            receipt = self.receipts.get(student) or receipts.read(folder) or Receipt(self._now)
+            if confirmed or not receipt.is_marked_late:
+                self.receipts[student] = receipt._replace(is_on_time=True)
+
+    def remember_ungranted(self) -> None:
         for student, dates in self.timing.dates.items():
             if dates.due and not self.schedule.due:
                 self.saved._ungranted.add(f"{student}/{self.assignment}")
             elif dates.due or self.timing.is_complete:
                 self.saved._ungranted.discard(f"{student}/{self.assignment}")
 
-    def _remember_hold(self, arrival: Arrival) -> None:
-        held = self.saved._held
-        if arrival.held:
-            held[arrival.key] = arrival.digest
-        elif self._has_newer_work(arrival):
-            held[arrival.key] = ""
-        elif self.force:
-            for member in self.members(arrival.student):
-                held.pop(f"{member}/{self.assignment}", None)
-        elif arrival.key in held and (arrival.is_placed or held[arrival.key] in ("", arrival.digest)):
-            del held[arrival.key]
-
-    def _has_newer_work(self, arrival: Arrival) -> bool:
-        """Whether the worksheet lists a resubmission that the download is too old to have."""
-        is_listed_later = self.ignored_times.get(arrival.student, "") > arrival.current.time > ""
-        return is_listed_later and self.timing.newer_by_s.get(arrival.student, 0) < -CLEARLY_LATER_S
+    def with_newer_work(self) -> list[str]:
+        """Return the students for whom the worksheet lists a submission that the import doesn't have."""
+        students = []
+        for student, time in self.ignored_times.items():
+            if student in self.arrivals:
+                is_download_older = self.timing.newer_by_s.get(student, 0) < -CLEARLY_LATER_S
+                is_newer = is_download_older and time > self.arrivals[student].current.time > ""
+            else:
+                is_newer = self.timing.is_complete and time > self.current(student).time
+            if is_newer:
+                students.append(student)
+        return students
 
     def _listed_times(self, students: list[str]) -> set[str]:
         times = (self.timing.of(student, self.assignment).submitted for student in students)
@@ -224,11 +221,11 @@ class Review:
         if listed:
             arrival.work = replace(arrival.work, time=min(listed))
         arrival.has_own_time = bool(arrival.work.time)
-        if self.force and not arrival.has_own_time and self.schedule.has_penalty:
-            self._inherit_time(arrival)
+        if self.force and not arrival.has_own_time:
+            self._restore_time(arrival)
 
         work = arrival.work
-        if listed and not self.force and self._contradicts_late_mark(arrival):
+        if listed and arrival.parcel.late and self._contradicts_late_mark(student, work.time, arrival.digest):
             arrival.held = _(LATE_BUT_ON_TIME, student=student)
             return
         if listed and not self.force and is_same_work(work, current.folder, self.scratch):
@@ -240,22 +237,43 @@ class Review:
             self._check_order(arrival)
         if listed and arrival.outcome is Outcome.SUPERSEDED and not current.time:
             self.ignored_times[student] = work.time
+        if not work.time and (arrival.is_placed or (arrival.outcome is Outcome.SAME and not current.time)):
+            self.receipts[student] = self._receipt(arrival)
         if not arrival.is_placed or self.force:
             return
         if not work.time and self.contested(student).get(self.contest_key(arrival)):
             arrival.outcome, arrival.is_passed_over = Outcome.SUPERSEDED, True
+            del self.receipts[student]
         elif listed and self.is_stale(student, work.time, arrival.digest):
             arrival.held = _(STALE_TIME, student=student)
-        elif not work.time and self._needs_time(arrival):
-            arrival.held = _(NO_CANVAS_TIME if arrival.parcel.from_canvas else NO_TIME, student=student)
+        elif not work.time and arrival.outcome is Outcome.REPLACED and self.needs_time(student):
+            arrival.held = _(NO_TIME, student=student)
+            del self.receipts[student]
 
-    def _contradicts_late_mark(self, arrival: Arrival) -> bool:
-        """Whether Canvas marked the work late although its time isn't, as it would be in last week's list of times."""
-        due, time = self.schedule.due, arrival.work.time
-        if not (arrival.parcel.late and self.schedule.has_policy and due):
-            return False
-        is_confirmed = f"{arrival.digest} {time}" in self.versions(arrival.student)
-        return timestamps.time_in(time) <= due and not is_confirmed
+    def _receipt(self, arrival: Arrival) -> Receipt:
+        """Canvas marks every file that missed the student's due date there (`get_filename` in content_zipper.rb)."""
+        parcel, current = arrival.parcel, arrival.current
+        earlier = receipts.read(current.folder) or Receipt(self._now)
+        is_same = not arrival.is_placed or is_same_work(arrival.work, current.folder, self.scratch)
+        receipt = earlier if is_same else Receipt(self._now)
+        # A resubmission can't be on time if the work that it replaces wasn't.
+        earlier_time = timestamps.time_in(current.time) if current.time else None
+        is_late = parcel.late or earlier.is_marked_late or self.schedule.lateness(arrival.student, earlier_time)
+        is_vouched_for = (parcel.from_canvas or self.timing.rest_on_time) and not is_late
+        if is_vouched_for or (self.force and self.timing.rest_on_time):
+            return receipt._replace(is_on_time=True)
+        return receipt._replace(is_marked_late=bool(is_late))
+
+    def needs_time(self, student: str) -> bool:
+        """Whether the student's work in this import has no time and may be late."""
+        receipt = self.receipts.get(student)
+        return self.schedule.has_penalty and receipt is not None and not receipt.meets(self.schedule.deadline(student))
+
+    def _contradicts_late_mark(self, student: str, time: str, digest: str) -> bool:
+        """Whether a time for work that Canvas marked late isn't late, as it would be in last week's list of times."""
+        due = self.schedule.due
+        is_confirmed = self.force or f"{digest} {time}" in self.versions(student)
+        return bool(self.schedule.has_policy and due and timestamps.time_in(time) <= due and not is_confirmed)
 
     def _check_order(self, arrival: Arrival) -> None:
         """Question an outcome that rests on the order of imports, or on times that may be from different zones."""
@@ -279,14 +297,15 @@ class Review:
     def has_seen(self, arrival: Arrival) -> bool:
         return any(version.startswith(arrival.digest) for version in self.versions(arrival.student))
 
-    def _inherit_time(self, arrival: Arrival) -> None:
-        """Give work from --student its earlier time. A correction inherits the current submission's."""
-        digest = arrival.digest
+    def _restore_time(self, arrival: Arrival) -> None:
+        """Give work from --student the time that the same work has, or had before it was replaced."""
+        digest, current = arrival.digest, arrival.current
         versions = (version.partition(" ") for version in self.versions(arrival.student))
         times = [time for known, _space, time in versions if known == digest and time]
-        if time := times[-1] if times else self._time_before(arrival.student):
-            note = _("Kept the time of the earlier submission. To change it, use --times.")
-            arrival.work = replace(arrival.work, time=time, remarks=[*arrival.work.remarks, note])
+        if current.time and is_same_work(arrival.work, current.folder, self.scratch):
+            times.append(current.time)
+        if times:
+            arrival.work = replace(arrival.work, time=times[-1])
 
     def is_stale(self, student: str, time: str, digest: str) -> bool:
         """Whether the list of times and the work were downloaded on different sides of a resubmission."""
@@ -304,27 +323,11 @@ class Review:
         with_that_time = [version for version in self.versions(student) if version.endswith(f" {time}")]
         return bool(with_that_time) and f"{digest} {time}" not in with_that_time
 
-    def _needs_time(self, arrival: Arrival) -> bool:
-        """Whether there's a reason to doubt that undated work is on time."""
-        if not self.schedule.has_penalty:
-            return False
-        parcel, earlier = arrival.parcel, arrival.current.time
-        is_unlisted = parcel.from_lms and self.timing.is_complete
-        if parcel.late or is_unlisted:
-            return True
-        if not earlier:
-            return False
-        if self.schedule.lateness(arrival.student, timestamps.time_in(earlier)):
-            return True
-        now = calendar.as_utc(datetime.datetime.now(datetime.UTC))
-        # Canvas would have marked it LATE.
-        return not parcel.from_canvas and self.schedule.lateness(arrival.student, now) is not None
-
     def _retime(self, student: str, current: Current, time: str, digest: str) -> None:
         if time == current.time:
             return
         may_change = not current.time or self._may_correct(student, current.time, time)
-        if may_change and not self.is_stale(student, time, digest):
+        if self.timing.confirmed or (may_change and not self.is_stale(student, time, digest)):
             self.new_times[student] = time
         else:
             self.ignored_times[student] = time
@@ -344,11 +347,12 @@ class Review:
             raise CourseError(f"{self.team_of[student].name}: {_(GROUP_TIMES)}")
         for time in listed:
             if current.folder.is_dir():
-                self._retime(student, current, time, digest_of(current.folder))
+                digest, receipt = digest_of(current.folder), receipts.read(current.folder)
+                if receipt and receipt.is_marked_late and self._contradicts_late_mark(student, time, digest):
+                    raise CourseError(f"{student}: {_(LATE_BUT_ON_TIME, student=student)}")
+                self._retime(student, current, time, digest)
             elif time != time_in_folder(self.folder(student)) and not self._is_groups_time(student, time):
                 self.ignored_times[student] = time
-        if self.timing.is_complete and self.ignored_times.get(student, "") > current.time:
-            self.saved._held.setdefault(f"{student}/{self.assignment}", "")  # Moodle has newer work
 
     def _is_groups_time(self, student: str, time: str) -> bool:
         """Whether the time is for the work of an LMS group that the student has just joined."""

@@ -37,5 +37,11 @@ class Downloads:
         return leader if is_outnumbered(work.assignment, counts) else work.assignment
 
 
+def most_common(counts: Counter[str]) -> str:
+    """Return "" on a tie. A few students may have uploaded another assignment's notebook by mistake."""
+    leaders = [name for name, count in counts.items() if count == max(counts.values())]
+    return leaders[0] if len(leaders) == 1 else ""
+
+
 def is_outnumbered(assignment: str, counts: Counter[str]) -> bool:
     return max(counts.values()) >= 2 * counts[assignment]

@@ -7,14 +7,24 @@ from autograder.grades import calendar
 from autograder.lms.imports.outcomes import digest_of
 from autograder.lms.imports.review import Review, time_in_folder
 from autograder.lms.imports.time_sheet import MINUTE_S
+from autograder.lms.teams.team_lists import listed
 from autograder.submissions import provenance
 from autograder.submissions.files import TIMESTAMP
 from autograder.submissions.timestamps import time_in
 from autograder.workflow import deadlines, grading_state, late_days, sources, team_extensions, teams
-from autograder.workflow.course import Course
+from autograder.workflow.course import Course, CourseError
 from autograder.workflow.schedule import Schedule
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _, number
+
+UNDATED = N_(
+    "The work of {names} has no submission time, so its grade waits. Import Moodle's grading worksheet as --roster, "
+    "or list the late work in --times FILE and add --on-time for the rest."
+)
+CHANGES_PENALTY = N_(
+    "Nothing was imported, because these times would change late penalties. Check that it's the right file. To "
+    "confirm a time, run `faultlab import --assignment {name} --times FILE --student ID`."
+)
 
 
 class TimeChanges:
@@ -39,7 +49,7 @@ class TimeChanges:
     def _deadlines_in_file(self) -> dict[str, datetime.datetime]:
         review, course_due = self._review, self._before.due
         found: dict[str, datetime.datetime] = {}
-        for student in review.arrivals if review.force else review.timing.dates:
+        for student in review.arrivals if review.force and review.arrivals else review.timing.dates:
             due = review.timing.of(student, review.assignment).due
             is_held = student in review.arrivals and review.arrivals[student].held
             if not (due and course_due) or is_held:
@@ -52,16 +62,47 @@ class TimeChanges:
             found[student] = due
         return found
 
+    def check_corrections(self) -> None:
+        """Reject a list of times that changes a known penalty. If it's the wrong file, its other rows are wrong too."""
+        review, schedule = self._review, self._after
+        if review.force or not (review.timing.is_correction and schedule.has_penalty):
+            return
+        changes = []
+        for student, new in sorted(review.new_times.items()):
+            old = review.current(student).time
+            if old and self._cost(student, old, schedule) != self._cost(student, new, schedule):
+                old, new = (self._describe(student, time, schedule) for time in (old, new))
+                changes.append(_("{student}: submission time {old} → {new}.", student=student, old=old, new=new))
+        if changes:
+            raise CourseError("\n".join([*changes, _(CHANGES_PENALTY, name=review.assignment)]))
+
+    def _cost(self, student: str, text: str, schedule: Schedule) -> tuple[int, float]:
+        """Return the late days and the penalty in percent. The days matter even at the cap, as free days cover some."""
+        time, policy, deadline = time_in(text), self._course.syllabus.late, schedule.deadline(student)
+        days = schedule.days_late(student, time)
+        if not (days and policy and deadline):
+            return days, 0
+        percent = policy.penalty(100, (time - deadline).total_seconds(), days)
+        return (days, percent) if percent else (0, 0)
+
     def lines(self) -> list[str]:
         review = self._review
-        lines = []
+        lines, undated = [], []
         affected = {*review.arrivals, *review.new_times, *review.ignored_times, *review.counted, *self._regrouped}
         for student in sorted({*affected, *review.timing.dates, *self._after.extended}):
             time = review.time_after(student)
             lines += self._about_deadline(student) + self._about_time(student, time)
             if student in review.ignored_times:
                 lines.append(self._about_ignored_time(student))
-        if review.arrivals and self._before.has_policy and not self._before.due:
+            is_held = student in review.arrivals and review.arrivals[student].held
+            if time == "" and not is_held and review.needs_time(review.counted.get(student, student)):
+                undated.append(student)
+        vouched_for = sorted(student for student, receipt in review.receipts.items() if receipt.is_on_time)
+        if review.timing.rest_on_time:
+            lines.append(_("On time, without a submission time: {names}.", names=listed(vouched_for) or "—"))
+        if undated:
+            lines.append(_(UNDATED, names=listed(undated)))
+        elif review.arrivals and self._before.has_policy and not self._before.due:
             text = N_(
                 "{name} has no due date, so the late policy doesn't apply. Set one in course.toml and import again."
             )
@@ -130,7 +171,7 @@ class TimeChanges:
             return _("{time} (on time)", time=self._local(time))
         if not policy:
             return _("{time} ({late} late)", time=self._local(time), late=late)
-        percent = policy.penalty(100, (time - deadline).total_seconds(), late.days_started)
+        _days, percent = self._cost(student, text, schedule)
         message = N_("{time} ({late} late; penalty: {percent}%)")
         if self._course.syllabus._free_days:  # how many apply depends on work that may not be graded yet
             message = N_("{time} ({late} late; penalty before any free late days: {percent}%)")

@@ -38,6 +38,7 @@ class Request(NamedTuple):
     worksheet: Worksheet | None
     times: Path | None
     timezone: str | None
+    on_time: bool
 
 
 @dataclass
@@ -47,7 +48,9 @@ class Timing:
     dates: dict[str, Dates] = field(default_factory=dict)  # by student ID
     is_correction: bool = False  # --times may change the time of work that already has one
     by_hand: set[str] = field(default_factory=set)  # the students in the instructor's own file
+    confirmed: str = ""  # the student from --student, if the import has no files
     is_complete: bool = False  # the dates are Moodle's, so all of its submissions should have one
+    rest_on_time: bool = False  # the instructor says that the work without a time was on time
     zone: str = ""  # the one that the dates were read in
     # By student: how much newer their files in the download are than the worksheet says, if the download shows that.
     newer_by_s: dict[str, float] = field(default_factory=dict)
@@ -60,15 +63,19 @@ class Timing:
 def read(course: Course, request: Request, membership: Membership, plan: Plan) -> Timing:
     """Raises CourseError if the times can't be read with certainty and they could affect a grade."""
     sheet, people = request.worksheet, membership.people
-    if not sheet and not request.times:
+    if not (sheet or request.times or request.on_time):
         return Timing()
     zone = _zone(course, request.timezone)
-    assignment = request.assignment or _most_common([name for _student, name in plan]) or _known_for(sheet, people)
+    assignment = (
+        request.assignment
+        or strays.most_common(Counter(name for _student, name in plan))
+        or strays.most_common(Counter(_assignments_of(sheet, people)))
+    )
     if not assignment:
-        if request.times:
+        if request.times or request.on_time:
             raise CourseError(_("Pass --assignment to say which assignment these times are for."))
         return Timing(notes=[_("To use the worksheet's submission times too, import it with --assignment.")])
-    timing = Timing(assignment, is_correction=bool(request.times), zone=str(zone))
+    timing = Timing(assignment, is_correction=bool(request.times), rest_on_time=request.on_time, zone=str(zone))
     if sheet and _is_for(assignment, sheet, request, membership):
         timing.worksheet = sheet
         if _has_new_numbers(sheet, lms_worksheet.saved_path(course, assignment)):
@@ -105,13 +112,6 @@ def _zone(course: Course, name: str | None) -> datetime.tzinfo | None:
     return zone
 
 
-def _most_common(assignments: list[str]) -> str:
-    """Return "" on a tie. A few students may have uploaded another assignment's notebook by mistake."""
-    counts = Counter(assignments)
-    leaders = [name for name, count in counts.items() if count == max(counts.values())]
-    return leaders[0] if len(leaders) == 1 else ""
-
-
 def _assignments_of(sheet: Worksheet | None, people: People) -> list[str]:
     numbers = {row.number for row in sheet.participants} if sheet else set()
     assignments = []
@@ -119,10 +119,6 @@ def _assignments_of(sheet: Worksheet | None, people: People) -> list[str]:
         for number in numbers.intersection(person.participants):
             assignments += person.participants[number]
     return assignments
-
-
-def _known_for(sheet: Worksheet | None, people: People) -> str:
-    return _most_common(_assignments_of(sheet, people))
 
 
 def _is_for(assignment: str, sheet: Worksheet, request: Request, membership: Membership) -> bool:

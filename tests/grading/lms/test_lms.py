@@ -16,6 +16,7 @@ from autograder.cli import main
 from autograder.grades import status as grade_status
 from autograder.lms import records
 from autograder.lms.imports import archives
+from autograder.submissions import receipts
 from autograder.workflow import instructor, sources
 from autograder.workflow.course import Course
 from faultlab.i18n import speaking
@@ -74,7 +75,8 @@ def answer(words="mine", cell="counter"):
 
 def placed(step="submitted"):
     place = Path("grading", step)
-    return {p.relative_to(place).as_posix(): p.read_bytes() for p in place.rglob("*") if p.is_file()}
+    files = (path for path in place.rglob("*") if path.is_file() and path.name != receipts.FILE)
+    return {path.relative_to(place).as_posix(): path.read_bytes() for path in files}
 
 
 def table(name, separator=","):

@@ -9,6 +9,7 @@ import pytest
 from nbgrader.utils import compute_checksum
 
 from autograder.lms import records
+from autograder.submissions import receipts
 from autograder.workflow import instructor
 from tests.grading.roster import moodle
 from tests.grading.roster.moodle import Sent, download, late_days, stored, times, worksheet
@@ -66,7 +67,9 @@ def test_each_download_in_a_folder_keeps_its_own_assignment_and_marks(school):
         school.write(Path("both/next", name), as_second_assignment(school.work()))
     school.write(Path("both/next/leebob_2_912_x.ipynb"), school.work("stray"))
     said = school("import", "both", status=1)
-    assert "second: 2 new" in said and said.count("submissions from ann as late") == 1
+    assert "second: 2 new" in said
+    marks = [receipts.read(Path("grading/submitted/ann", name)).is_marked_late for name in ("counter", "second")]
+    assert marks == [False, True]
     assert school.labels() == {"ann": "emailed"}
 
 
@@ -97,7 +100,7 @@ def test_an_old_download_doesnt_come_back_through_a_new_member(school):
 def test_a_new_member_gets_the_groups_time(school):
     rows = [*group("Red", "ann", -3), *group("Blue", "cat", 30, "late")]
     school("import", download(school, rows), *worksheet(rows))
-    assert "counts as on time" not in school.roster("id,Team\nann,Red\nbob,Blue\ncat,Blue\n", "moodle.zip")
+    assert "no submission time" not in school.roster("id,Team\nann,Red\nbob,Blue\ncat,Blue\n", "moodle.zip")
     assert late_days(school) == {"ann": 0, "bob": 2, "cat": 2}
 
 

@@ -43,10 +43,9 @@ def test_a_worksheet_gives_times_extensions_and_overrides_once_its_zone_is_known
 def test_times_reach_graded_work_and_the_worksheet_goes_back_filled_in(school):
     rows = [Sent("bob", 2, 33), Sent("fay", 6, None)]
     school.roster("name,email\nBob Lee,bob@x.org\n")
-    assert "counts as on time" in school("import", download(school, rows))
+    assert "so its grade waits" in school("import", download(school, rows))
     assert "no complete grading worksheet" in school("export", "--worksheet", "--assignment", "counter", status=1)
-    said = school("grade", "counter")
-    assert "counts as on time" in said and "export --feedback" in said
+    assert "export --feedback" in school("grade", "counter")
     assert "unknown → 2026-03-04 08:59 EST (1 d 9 h late; penalty: 20%)" in school("import", *worksheet(rows))
     assert exported(school)[0] == {"Participant 2": "4.00", "Participant 6": ""}
     assert "Good" not in Path("filled.csv").read_text("utf-8")
@@ -83,9 +82,11 @@ def test_a_resubmission_is_held_until_it_comes_with_its_own_time(school):
     assert "couldn't be imported" not in school("export")
 
     school.write(Path("emailed.ipynb"), school.work("corrected"))
-    assert "Kept the time" in school("import", "emailed.ipynb", "--student", "eve")
+    assert "→ unknown" in school("import", "emailed.ipynb", "--student", "eve")
     school("import", "moodle.zip", *worksheet(SECOND))
-    assert (school.labels()["eve"], late_days(school)["eve"]) == ("corrected", 5)
+    assert (school.labels()["eve"], late_days(school)["eve"]) == ("corrected", None)
+    school("import", "moodle.zip", "--student", "eve")
+    assert (school.labels()["eve"], late_days(school)["eve"]) == ("final", 5)
 
 
 def test_another_assignments_worksheet_is_only_a_roster(school):
@@ -118,7 +119,8 @@ def test_an_import_shows_the_penalty_in_a_course_with_free_late_days(school):
 def test_late_work_from_canvas_needs_a_time_and_a_doubtful_one_changes_nothing(school):
     school.roster("id,name\nann,Ann Lee\nbob,Bob Ray\n")
     files = school.download({"leeann_5_901_x.ipynb": "a", "raybob_LATE_6_902_x.ipynb": "b"})
-    assert "--times FILE, a CSV file with the columns" in school("import", files, status=1)
+    assert "The work of bob has no submission time" in school("import", files)
+    assert "Canvas marked it late" in school("import", *times("bob,2026-02-20 09:30"), status=1)
     before = stored()
     doubtful = ["2026-03-04", "03/04/2026 09:30", "Mar 4 at 9:30am", "46085.39", "2026-11-01 01:30"]
     for row in ["bobb,2026-03-04 09:30", *(f"bob,{time}" for time in doubtful)]:
@@ -126,8 +128,21 @@ def test_late_work_from_canvas_needs_a_time_and_a_doubtful_one_changes_nothing(s
     assert stored() == before
     school("import", files, *times("Bob Ray,2026-03-04T14:30:00Z"))
     assert late_days(school) == {"ann": None, "bob": 2}
-    assert "penalty: 20%) → " in school("import", *times("bob,05.03.2026 09:30,2026-03-04 23:59"))
+    assert "penalty: 20%) → " in school("import", *times("bob,05.03.2026 09:30,2026-03-04 23:59"), "--student=bob")
     assert late_days(school) == {"ann": None, "bob": 1}
+
+
+def test_a_list_of_times_that_changes_a_penalty_is_rejected_until_each_change_is_confirmed(school):
+    school("import", download(school, FIRST), *worksheet(FIRST))
+    before = stored()
+    september = times("ann,2025-09-20 10:00\nbob,2025-09-21 10:00\neve,2026-03-09 10:00")
+    for source in ((), ("moodle.zip",)):
+        said = school("import", *source, *september, status=1)
+        assert "bob: submission time" in said and "eve: submission time" in said and "ann:" not in said
+    assert stored() == before
+    school("import", *september, "--student", "bob")
+    assert late_days(school) == {"ann": 0, "bob": 0, "eve": 0}
+    assert "(on time) → 2026-02-27" in school("import", *times("ann,2026-02-27 10:00"))
 
 
 def test_any_time_is_read_back_and_a_damaged_worksheet_is_read_or_refused():

@@ -26,7 +26,7 @@ def counted(school):
 @pytest.mark.parametrize("is_shared", [False, True])
 @pytest.mark.parametrize(
     ("change", "expected"),
-    [("choice", ("good", 0)), ("time", ("good", 0)), ("email", ("fixed", 3)), ("return", ("good", 4))],
+    [("choice", ("good", 0)), ("time", ("good", 0)), ("email", ("fixed", None)), ("return", ("good", 4))],
 )
 def test_a_change_reaches_the_whole_team(school, is_shared, change, expected):
     school("import", download(school, ROWS), *worksheet(ROWS))
@@ -35,7 +35,7 @@ def test_a_change_reaches_the_whole_team(school, is_shared, change, expected):
     if change == "choice":
         assert "bob: submission time" in school("import", "moodle.zip", "--student", "ann")
     elif change == "time":
-        school("import", *times("bob,2026-03-01 10:00"))
+        school("import", *times("bob,2026-03-01 10:00"), "--student", "bob")
     elif change == "email":
         school.write(Path("emailed.ipynb"), school.work("fixed"))
         school("import", "emailed.ipynb", "--student", "ann")
@@ -69,7 +69,7 @@ def test_canvas_marks_settle_the_order(school):
 def test_one_members_time_dates_a_groups_submission(school):
     rows = [Sent("ann", 1, -5, group="Red"), Sent("bob", 2, -5, group="Red")]
     school("import", download(school, rows), *worksheet(rows))
-    school("import", *times("bob,2026-03-03 10:00"))
+    school("import", *times("bob,2026-03-03 10:00"), "--student", "bob")
     assert counted(school) == [("final", 1)] * 2
 
 
