@@ -8,7 +8,6 @@ from autograder.lms.imports.layouts import Parcel
 from autograder.lms.imports.outcomes import Outcome
 from autograder.lms.imports.review import Review
 from autograder.lms.teams.team_lists import listed
-from autograder.submissions.timestamps import time_in
 from faultlab.i18n import N_, _
 
 NAMES_MAX = 30
@@ -61,7 +60,9 @@ def report_outcomes(report: Report, review: Review, dry_run: bool) -> None:
     report.left[:] = dict.fromkeys(report.left)  # a group's submission arrives once for each member
     if not imported:
         return
-    counts = Counter(arrival.outcome for arrival in imported)
+    # A group's submission arrives once for each member. It's new or replaced if it is for any of them.
+    changes_last = sorted(imported, key=lambda arrival: arrival.is_placed)
+    counts = Counter({arrival.parcel.where: arrival.outcome for arrival in changes_last}.values())
     new, replaced = counts[Outcome.NEW], counts[Outcome.REPLACED]
     text = N_(
         "Imported submissions for {name}: {new} new, {replaced} replaced, {same} unchanged. Run `faultlab "
@@ -69,19 +70,10 @@ def report_outcomes(report: Report, review: Review, dry_run: bool) -> None:
     )
     if dry_run:
         text = N_("Submissions for {name}: {new} new, {replaced} replaced, {same} unchanged.")
-    same = len(imported) - new - replaced
+    same = counts.total() - new - replaced
     report.told.append(_(text, name=review.assignment, new=new, replaced=replaced, same=same))
     text = N_("Skipped the work of {names}, because you chose a teammate's.")
     report.name(text, (arrival.student for arrival in imported if arrival.is_passed_over))
     imported = [arrival for arrival in imported if not arrival.is_passed_over]
     for outcome, text in OUTCOMES.items():
         report.name(text, (arrival.student for arrival in imported if arrival.outcome is outcome))
-    text = N_(
-        "Canvas marked the submissions from {names} as late but didn't include timestamps, so no late penalty was "
-        "applied."
-    )
-    marked = {arrival.student: review.own_time(arrival.student) for arrival in imported if arrival.parcel.late}
-    report.name(text, (student for student, time in marked.items() if not time))
-    if due := review.schedule.due:
-        text = N_("Canvas marked the work of {names} as late, but its time is before the due date. Check both.")
-        report.name(text, (student for student, time in marked.items() if time and time_in(time) <= due))

@@ -143,9 +143,9 @@ def test_a_notebook_without_metadata_is_recognised_by_its_tests(tiny):
 
 
 def test_modules_get_back_the_names_that_notebooks_import():
-    said = take({"ann_LATE_5_901_x.ipynb": A, "ann_LATE_5_902_own-1.py": "1", "bob.ipynb": B, "bob_own.py": "2"})
+    take({"ann_LATE_5_901_x.ipynb": A, "ann_LATE_5_902_own-1.py": "1", "bob.ipynb": B, "bob_own.py": "2"})
     assert (placed()["ann/counter/own.py"], placed()["bob/counter/own.py"]) == (b"1", b"2")
-    assert "submissions from ann as late" in said
+    assert receipts.read(Path("grading/submitted/ann/counter")).is_marked_late
 
 
 def test_only_an_instructor_says_when_work_was_handed_in():
@@ -208,7 +208,7 @@ def test_a_namesake_from_another_group_replaces_nothing():
     take({moodle("Ann", 2): B}, status=1)
     take({"group 1/bob/x.ipynb": A, "group 2/bob/x.ipynb": B}, status=1)
     assert list(placed().values()) == [A]
-    take({moodle("Ann", 2): B}, "--student", "other")
+    take({moodle("Ann", 2): B}, "--student", "other", *roster("id\nother\n"))
     assert "2 unchanged" in take({moodle("Ann", 1): A, moodle("Ann", 2): B})
 
 

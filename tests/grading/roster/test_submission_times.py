@@ -106,7 +106,7 @@ def test_a_different_due_date_in_moodle_isnt_everyones_extension(school):
 def test_a_group_shares_its_time_and_a_lone_ungrouped_student_gets_their_work(school):
     red = [Sent("ann", 1, 30, group="Red", extension=24), Sent("bob", 2, 30, group="Red")]
     rows = [*red, Sent("eve", 3, -5, "solo", group="Default group")]
-    school("import", download(school, rows), *worksheet(rows))
+    assert "2 new, 0 replaced, 0 unchanged" in school("import", download(school, rows), *worksheet(rows))
     assert late_days(school) == {"ann": 1, "bob": 1, "eve": 0}
 
 
