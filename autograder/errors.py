@@ -28,8 +28,8 @@ GRADEBOOK = (
     (
         ("file is not a database", "database disk image is malformed", "file is encrypted"),
         N_(
-            "The gradebook {path} is corrupted. Restore it from your latest backup, then run `faultlab grade` to "
-            "grade any newer submissions."
+            "The gradebook {path} is corrupted. Move the file away, and the next command will restore it from "
+            "grading/gradebook.spare. If that's missing too, restore the course from your latest backup."
         ),
     ),
     (

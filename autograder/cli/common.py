@@ -5,6 +5,7 @@ import shlex
 import shutil
 import sys
 from collections.abc import Callable, Iterable
+from contextlib import ExitStack
 from functools import wraps
 from pathlib import Path
 from typing import Any
@@ -19,6 +20,7 @@ from autograder.workflow import locking, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.console import escape_controls
 from faultlab.i18n import N_, _
+from faultlab.workspace.layout import LayoutError
 
 # Saved at import time, because loading nbgrader's settings adds this environment's programs to the PATH.
 _USER_PATH = os.environ.get("PATH")
@@ -70,14 +72,16 @@ def _announce_wait() -> None:
 
 def _lock(course: Course) -> Course:
     """Take the grading lock, which only staff may do, hold it until the command ends, and return the course."""
-    click.get_current_context().with_resource(locking.lock(course, _announce_wait))
+    held = ExitStack()
+    held.enter_context(locking.lock(course, _announce_wait))
+    click.get_current_context().call_on_close(handle_errors(held.close))  # saving the spare copy can fail
     terms.require_finished(course)
     return course
 
 
 def describe_error(error: Exception) -> str:
     """Return the message for an error. If it's unexpected and isn't an OSError, also log its traceback."""
-    if isinstance(error, CourseError | EnrollmentError | SyllabusError):
+    if isinstance(error, CourseError | EnrollmentError | SyllabusError | LayoutError):
         return str(error)
     try:
         course = Course()

@@ -10,7 +10,10 @@ from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    import psycopg
 
 ADDRESS = "gradebook.url"  # the name of the file in `grading/` that holds the database URL, if `--db` set one
 PATIENCE_S = 5.0  # SQLite's busy timeout (how long to wait for a writer's lock), the same as nbgrader's
@@ -110,13 +113,24 @@ def address_in(grading: Path) -> str:
         return f"sqlite:///{grading / 'gradebook.db'}"
 
 
-def read_postgres(url: str, only: tuple[str | None, str] | None = None) -> Gradebook:
+def name_of(url: str) -> Path:
+    """Return a SQLite gradebook's path, or a server database's name."""
+    server_database = url.partition("?")[0].rpartition("/")[2]
+    return Path(url.partition("sqlite:///")[2] or server_database)
+
+
+def connect_postgres(url: str) -> psycopg.Connection:
     import psycopg
     from sqlalchemy import make_url
 
     address = make_url(url)
-    options = address.translate_connect_args(username="user", database="dbname") | address.query
-    with psycopg.connect(**options) as database:
+    return psycopg.connect(**address.translate_connect_args(username="user", database="dbname") | address.query)
+
+
+def read_postgres(url: str, only: tuple[str | None, str] | None = None) -> Gradebook:
+    import psycopg
+
+    with connect_postgres(url) as database:
         database.read_only = True
         database.isolation_level = psycopg.IsolationLevel.REPEATABLE_READ
         if not database.execute("SELECT to_regclass('student')").fetchall()[0][0]:  # no tables yet

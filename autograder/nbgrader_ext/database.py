@@ -1,4 +1,4 @@
-"""The database behind nbgrader's gradebook: speedups, moving it to another database, and archiving a term."""
+"""The database behind nbgrader's gradebook: speedups, and copying it for a move, an archive, or a spare copy."""
 
 import contextlib
 import datetime
@@ -132,6 +132,21 @@ def archive(url: str, path: Path, marker: str) -> None:
         live.execute(tables["course"].insert().values(id=marker))
 
 
+def copy_to_file(url: str, path: Path) -> None:
+    with _transaction(url) as live, _transaction(f"sqlite:///{path}") as copy:
+        _copy(live, copy)
+
+
+def restore(path: Path, url: str) -> bool:
+    """Fill an empty gradebook from a SQLite file. Returns False, and changes nothing, if it isn't empty."""
+    with _transaction(url) as live:
+        if _has_entries(live):
+            return False
+        with _transaction(f"sqlite:///{path}") as saved:
+            _copy(saved, live)
+    return True
+
+
 def _retire_file(new_url: str, grading: Path, course_id: str) -> None:
     """Finish a move to `new_url` by renaming gradebook.db, which would otherwise keep serving stale grades.
 
@@ -202,8 +217,7 @@ def _update_copy(old: Any, new: sqlalchemy.Connection, grading: Path, from_file:
         is_ours = checksum in copies or (is_current and not any(grading.glob("gradebook-until-*")))
         if _has_entries(new) and not is_ours:
             return False
-        if not is_current:
-            _copy(old, new)
+        _copy(old, new)  # even if it's current, because the checksum leaves out the revision (`spare.py`)
         copies.append(_checksum(new))
     # Written before the commit, so no copy ever exists without a record.
     atomic_write(grading / MOVE_RECORD, json.dumps({"copies": copies, "from_file": from_file}))

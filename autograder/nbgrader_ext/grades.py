@@ -9,13 +9,14 @@ from traitlets.config import Config
 
 from autograder.grades import compute, gradebook, status, syllabus
 from autograder.grades.record import ClassGrades, Grade
+from autograder.nbgrader_ext.spare import Spare
 
 
 def of_class(config: Config, url: str, assignment: str | None = None) -> ClassGrades:
     """Raises SyllabusError."""
     folders = status.Folders(config)
     rules = syllabus.load(Path(folders.root, syllabus.FILE))
-    with _open(url) as tables:
+    with _open(folders, url) as tables:
         return compute.class_grades(tables, folders, rules, [assignment] if assignment else [])
 
 
@@ -23,14 +24,17 @@ def of_student(config: Config, url: str, assignment: str, student: str) -> Grade
     """Return None for unrecorded work, a dropped student, or an unused assignment. Raises SyllabusError."""
     folders = status.Folders(config)
     rules = syllabus.load(Path(folders.root, syllabus.FILE))
-    with _open(url, (None, student)) as tables:
+    with _open(folders, url, (None, student)) as tables:
         stored = list(status._recorded_rows(tables, folders, student, {assignment, *rules._free_days_limits}))
     return compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment)
 
 
 @contextlib.contextmanager
-def _open(url: str, only: tuple[None, str] | None = None) -> Iterator[gradebook.Gradebook | Gradebook]:
+def _open(
+    folders: status.Folders, url: str, only: tuple[None, str] | None = None
+) -> Iterator[gradebook.Gradebook | Gradebook]:
     """Avoid nbgrader's models if possible, because listing the students through them sums every grade in the course."""
+    Spare(Path(folders.root, "grading"), url).check()
     if url.startswith("postgresql"):
         yield gradebook.read_postgres(url, only)
     elif url.startswith("sqlite:///") and "?" not in url:

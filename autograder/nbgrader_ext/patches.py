@@ -19,7 +19,12 @@ from nbconvert.writers import FilesWriter
 from nbgrader.api import Comment, Grade
 from nbgrader.converters import Autograde, GenerateAssignment, base
 from nbgrader.server_extensions.formgrader import base as formgrader_base
-from nbgrader.server_extensions.formgrader.apihandlers import CommentHandler, GradeHandler
+from nbgrader.server_extensions.formgrader.apihandlers import (
+    AssignmentHandler,
+    CommentHandler,
+    GradeHandler,
+    StudentHandler,
+)
 from nbgrader.server_extensions.formgrader.formgrader import FormgradeExtension
 from nbgrader.validator import Validator
 from traitlets import import_item
@@ -41,6 +46,12 @@ from faultlab.atomic import atomic_write
 from faultlab.authoring import markers
 from faultlab.i18n import N_, _, speaking
 
+STAFF_COMMANDS = (
+    *("GenerateAssignment", "ReleaseAssignment", "Collect", "Autograde", "GenerateFeedback", "ReleaseFeedback"),
+    *("DbStudentAdd", "DbStudentImport", "DbStudentRemove", "DbAssignmentAdd", "DbAssignmentImport"),
+    *("DbAssignmentRemove", "Export"),
+)
+
 
 @cache  # once per process
 def apply() -> None:
@@ -57,12 +68,16 @@ def apply() -> None:
     replace(api, "get_assignments", source_hooks.before_listing(api.get_assignments))
     for name in ("autograde", "collect", "generate_assignment"):
         replace(api, name, taking_turns.button(getattr(api, name)))
-    for app in (nbgrader.apps.AutogradeApp, nbgrader.apps.CollectApp, nbgrader.apps.GenerateAssignmentApp):
+    for app in (getattr(nbgrader.apps, f"{name}App") for name in STAFF_COMMANDS):
         replace(app, "start", taking_turns.command(app.start))
     replace(formgrader_base, "NbGraderAPI", formgrader_scores.PenalizedAPI)
     put_grade = score_audit.recording(GradeHandler.put)
     replace(GradeHandler, "put", stale_edits.rejecting_stale(put_grade, Grade, "manual_score", "extra_credit"))
     replace(CommentHandler, "put", stale_edits.rejecting_stale(CommentHandler.put, Comment, "manual_comment"))
+    for handler in (GradeHandler, CommentHandler):
+        replace(handler, "put", taking_turns.edit(handler.put, is_mark=True))
+    for handler in (AssignmentHandler, StudentHandler):
+        replace(handler, "put", taking_turns.edit(handler.put))
     replace(Validator, "validate", _reporting_duplicates(Validator.validate))
     replace(FormgradeExtension, "init_tornado_settings", formgrader.escaping(FormgradeExtension.init_tornado_settings))
 

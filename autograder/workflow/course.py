@@ -12,8 +12,10 @@ from pathlib import Path
 from typing import Any
 
 from autograder.grades import syllabus
+from autograder.grades.gradebook import name_of
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import steps
+from autograder.nbgrader_ext.spare import Spare
 from autograder.submissions import files as submission_files
 from autograder.submissions.accounts import Accounts
 from autograder.submissions.notebook_cells import Trusted
@@ -53,7 +55,8 @@ class Course:
     """The course in the folder `root`. `options` are nbgrader settings, such as {"JudgeExecute": {"seeds": "7"}}."""
 
     def __init__(self, root: Path | None = None, options: dict[str, dict[str, Any]] | None = None) -> None:
-        root = root or layout.find()
+        with _as_course_error(layout.LayoutError):
+            root = root or layout.find()
         if root is None:
             text = N_(
                 "No course found in this folder. Change to your course folder, or run `faultlab lab` to set one up "
@@ -79,11 +82,13 @@ class Course:
     def database(self) -> Path:
         """The SQLite gradebook's path, or a server database's name. Works even if the configuration is broken."""
         try:
-            url = self.config.CourseDirectory.db_url
+            return name_of(self.config.CourseDirectory.db_url)
         except Exception:
             return self.gradebook
-        server_database = url.partition("?")[0].rpartition("/")[2]
-        return Path(url.partition("sqlite:///")[2] or server_database)
+
+    @property
+    def spare(self) -> Spare:
+        return Spare(self.grading, str(self.config.CourseDirectory.db_url))
 
     @property
     def log(self) -> Path:
@@ -94,7 +99,7 @@ class Course:
         """The nbgrader configuration: our defaults, then the site's files, the course's own file, and `options`.
 
         Loading it also sets FAULTLAB_ROOT for this process and its children."""
-        from autograder.nbgrader_ext import settings
+        from autograder.nbgrader_ext import origin, settings
 
         os.environ["FAULTLAB_ROOT"] = str(self.root)
         with _as_course_error(settings.ConfigError):
@@ -102,6 +107,8 @@ class Course:
         for section, values in self.options.items():
             config[section].update({name: value for name, value in values.items() if value not in (None, "")})
         config.Faultlab.shared = not settings.is_private(config)
+        if problem := origin.problem(config):
+            raise CourseError(problem)
         return config
 
     @cached_property

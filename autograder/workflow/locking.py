@@ -1,9 +1,10 @@
-"""The grading lock, which makes the commands that grade take turns."""
+"""The grading lock, which makes the commands that grade take turns, and keeps the gradebook's spare copy current."""
 
 import contextlib
 import sys
 from collections.abc import Callable, Iterator
 
+from autograder.nbgrader_ext import origin
 from autograder.workflow.course import Course
 from faultlab.i18n import _
 from faultlab.locks import locked
@@ -16,7 +17,13 @@ def lock(course: Course, wait: Callable[[], None], timeout_s: float = -1) -> Ite
     A thread that holds the lock can take it again."""
     course.require_staff()
     with locked(course.grading / ".lock", wait, timeout_s):
-        yield
+        course.spare.check()
+        fingerprint = course.spare.fingerprint()
+        try:
+            yield
+        finally:  # a command that fails may have saved part of its work
+            origin.record(course.config)
+            course.spare.save(fingerprint)
 
 
 def lock_within(course: Course, timeout_s: float) -> contextlib.AbstractContextManager[None]:

@@ -17,7 +17,7 @@ NAME = "faultlab"  # the subfolder to use when the current directory isn't empty
 
 
 class LayoutError(Exception):
-    """The course can't be installed. The message is one line that says why and what to do."""
+    """The course can't be found or installed. The message is one line that says why and what to do."""
 
 
 def has_course(folder: Path) -> bool:
@@ -25,13 +25,31 @@ def has_course(folder: Path) -> bool:
 
 
 def find() -> Path | None:
-    """Return `FAULTLAB_ROOT`, or else the clone that we run from, or else the nearest folder that has the course."""
-    if chosen := os.environ.get("FAULTLAB_ROOT"):
-        return Path(chosen)
-    if material.CLONE:
-        return material.CLONE
+    """Return `FAULTLAB_ROOT`, or else the course that we're in, or else the clone that we run from, or `faultlab/`.
+
+    JupyterLab's terminals inherit the variable, so it may still be set in a restored copy. That raises LayoutError."""
     here = Path.cwd()
-    return next((folder for folder in (here, *here.parents, here / NAME) if has_course(folder)), None)
+    nearest = next((folder for folder in (here, *here.parents) if has_course(folder) or _is_graded(folder)), None)
+    if not (chosen := os.environ.get("FAULTLAB_ROOT")):
+        return nearest or material.CLONE or (here / NAME if has_course(here / NAME) else None)
+    if nearest and _competes_with(nearest, Path(chosen)):
+        text = N_(
+            "You're in the course {here}, but FAULTLAB_ROOT is {chosen}. Run `unset FAULTLAB_ROOT` to use this course, "
+            "or change to the other one's folder."
+        )
+        raise LayoutError(_(text, here=nearest, chosen=chosen))
+    return Path(chosen)
+
+
+def _is_graded(folder: Path) -> bool:
+    return all(os.path.isdir(folder / name) for name in ("exercises", "grading"))
+
+
+def _competes_with(nearest: Path, chosen: Path) -> bool:
+    """Whether a command typed in `nearest` could be meant for that course's grades rather than those of `chosen`."""
+    is_archive_or_same = chosen.resolve().is_relative_to(nearest)
+    is_only_the_program = nearest == material.CLONE and not material.is_clone(chosen)
+    return _is_graded(nearest) and not is_archive_or_same and not is_only_the_program
 
 
 def find_or_choose() -> Path:

@@ -222,6 +222,7 @@ def test_staff_see_the_class_even_if_it_has_one_student_or_none(course, tmp_path
     configure(course, f'c.Faultlab.role = "staff"\nc.Exchange.root = "{tmp_path_factory.mktemp("exchange")}"')
     assert faultlab("progress").splitlines()[-1].split()[:3] == ["ann", "5", "50"]
     assert "has 1 student" in str(progress._own_progress(course.course()))
-    course.course().gradebook.unlink()
+    for path in (course.course().gradebook, course.course().spare.path):
+        path.unlink()
     for shown in (faultlab("progress"), str(progress._own_progress(course.course()))):
         assert shown.strip().endswith("Passing score: 80 of 100.\n\nNothing has been graded yet.")

@@ -63,10 +63,11 @@ def test_the_nearest_folder_upwards_is_meant(installed, monkeypatch):
     assert layout.find() == root
 
 
-def test_a_folder_that_is_named_comes_first_then_the_clone(installed, monkeypatch):
-    layout.ready()
+def test_a_folder_that_is_named_comes_first_then_the_current_one_then_the_clone(installed, monkeypatch):
     monkeypatch.setattr(material, "CLONE", Path("/clone"))
     assert layout.find() == Path("/clone")
+    layout.ready(installed)
+    assert layout.find() == installed
     monkeypatch.setenv("FAULTLAB_ROOT", "/named")
     assert layout.find() == Path("/named")
 
