@@ -16,7 +16,7 @@ from autograder.lms.imports.planning import Planner
 from autograder.lms.imports.report import Report, report_outcomes
 from autograder.lms.records import Records
 from autograder.submissions.files import finish_swaps
-from autograder.workflow import locking, regrouping, terms
+from autograder.workflow import earlier_work, locking, regrouping, terms
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
 
@@ -42,7 +42,7 @@ def import_work(
     if assignment:
         course.released(assignment)
     report = Report()
-    with locking.lock(course, wait), _scratch_folder(course) as scratch:
+    with locking.lock(course, wait), _scratch_folder(course) as scratch, earlier_work.latest_in_place(course):
         terms.require_finished(course)
         finish_swaps(course.grading / "submitted")
         files: list[File] = []

@@ -4,10 +4,11 @@ import copy
 from collections import Counter, defaultdict
 from collections.abc import Collection
 from dataclasses import replace
+from functools import cache, partial
 from itertools import product
 from pathlib import Path
 
-from autograder.grades.enrollment import Enrollment
+from autograder.grades.enrollment import Enrollment, left_out
 from autograder.lms import records, tables
 from autograder.lms.imports import holds, strays
 from autograder.lms.imports import timing as imports_timing
@@ -26,6 +27,7 @@ from autograder.lms.students.people import Person, Unclear
 from autograder.lms.students.roster import _read as read_roster
 from autograder.lms.teams import team_report, team_review
 from autograder.lms.teams.membership import Membership
+from autograder.submissions.student_ids import key
 from autograder.submissions.swapping import state_of
 from autograder.workflow.course import Course, CourseError
 from autograder.workflow.schedule import Schedule
@@ -45,8 +47,8 @@ class Planner:
         self.course, self.scratch, self.report, self._request = course, scratch, report, request
         self.submitted = course.grading / "submitted"
         self.saved = Records.read(course)
-        for key in self.saved.pending:
-            self.saved.resolve_pending(key, state_of(self.submitted / key))
+        for folder in self.saved.pending:
+            self.saved.resolve_pending(folder, state_of(self.submitted / folder))
         self.in_gradebook = records.students(course)
         self.people = self.saved.people = records.everybody(self.saved.people, self.in_gradebook, self.submitted)
         self.written_times = ImportTimes(course, scratch)
@@ -58,6 +60,7 @@ class Planner:
         self._enrolled = copy.deepcopy(self.people.known)
         self._teams_before = Enrollment.read(course.grading)
         self._has_unconfirmed = False
+        self._left_out = cache(partial(left_out, course.grading))  # by assignment
         # What can't be imported, with its assignment if that's known.
         self._refused: list[tuple[Parcel, str]] = []
 
@@ -157,9 +160,9 @@ class Planner:
                     self.report.left.append(_(holds.WHICH_ASSIGNMENT, name=parcel.where))
                 continue
             senders = [student] if student else contents.senders(parcel, name, only_known=self._has_roster)
-            for sender in self.membership.enrolled(senders):
+            for sender in senders:
                 is_attachment = parcel.sender is None and (sender, name) in plan  # ann.pdf beside ann.ipynb
-                if sender in self.people.known and not is_attachment:
+                if sender in self.people.known and not (is_attachment or key(sender) in self._left_out(name)):
                     self.refusals[f"{sender}/{name}"] = holds.digest_of(parcel)
 
     @property
@@ -196,7 +199,10 @@ class Planner:
             except CourseError as error:
                 self.report.leave(parcel, error)
                 continue
-            for author, work in product(self.membership.enrolled(authors), works):
+            for author, work in product(authors, works):
+                if key(author) in self._left_out(work.assignment):
+                    self.membership.skipped.add(author)
+                    continue
                 upload = upload_of(parcel._uploads, work.files)
                 own_parcel = replace(parcel, late=upload.is_late) if upload else parcel
                 plan[author, work.assignment].append((own_parcel, work))
@@ -257,7 +263,9 @@ class Planner:
                 schedule.extended[student] = max(deadline, schedule.extended.get(student, deadline))
         teams = self.membership.enrollment.teams_for(assignment, self.course.syllabus.has_teams(assignment))
         timing = self.timing if self.timing.assignment == assignment else imports_timing.Timing()
-        dropped = set(self.membership.enrollment.dropped)
+        dropped = {
+            student for student in self.membership.enrollment.dropped if key(student) in self._left_out(assignment)
+        }
         review = Review(
             assignment, self.submitted, self.scratch, self.saved, schedule, timing, teams, former_ids, force, dropped
         )

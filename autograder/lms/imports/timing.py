@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grades import timezones
+from autograder.grades import enrollment, timezones
 from autograder.grades.submission_times import course_zone
 from autograder.grades.team_names import team_key
 from autograder.lms import worksheet as lms_worksheet
@@ -19,6 +19,7 @@ from autograder.lms.students.people import People
 from autograder.lms.teams.membership import Membership
 from autograder.lms.teams.team_lists import listed
 from autograder.lms.worksheet import Worksheet
+from autograder.submissions.student_ids import key
 from autograder.workflow.course import Course, CourseError
 from autograder.workflow.schedule import Schedule
 from faultlab.i18n import N_, _
@@ -97,8 +98,8 @@ def read(course: Course, request: Request, membership: Membership, plan: Plan) -
                 timing.newer_by_s.pop(student, None)
             from_moodle = timing.of(student, assignment)
             timing.dates[student] = Dates(dates.submitted or from_moodle.submitted, dates.due or from_moodle.due)
-    for student in membership.enrollment.dropped:
-        timing.dates.pop(student, None)
+    dropped = enrollment.left_out(course.grading, assignment)
+    timing.dates = {student: dates for student, dates in timing.dates.items() if key(student) not in dropped}
     return timing
 
 
