@@ -1,10 +1,9 @@
-"""The database behind nbgrader's gradebook: speedups, and copying it for a move, an archive, or a spare copy."""
+"""The database behind nbgrader's gradebook: speedups, moving it to another database, and archiving a term."""
 
-import contextlib
 import datetime
 import hashlib
 import json
-from collections.abc import Container, Iterator, Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -14,12 +13,12 @@ import sqlalchemy
 from nbgrader.api import Base, Gradebook, Student
 
 from autograder.grades.gradebook import ADDRESS
+from autograder.nbgrader_ext import copying
 from autograder.nbgrader_ext.patches import replace
 from faultlab.atomic import atomic_path, atomic_write
 from faultlab.i18n import N_, _
 
 CONNECT_S = 10  # the timeout for connecting to PostgreSQL
-ROWS_AT_ONCE = 5_000
 # Exists in `grading/` while a move is unfinished. "copies" lists the checksums of the copies it has made, and
 # "from_file" says whether it started from gradebook.db.
 MOVE_RECORD = ".gradebook.move"
@@ -100,7 +99,7 @@ def move(source: str, target: str, grading: Path, course_id: str) -> None:
         _retire_file(source, grading, course_id)
     if source == target:
         return
-    with Gradebook(source, course_id) as old, _transaction(target) as new:
+    with Gradebook(source, course_id) as old, copying.transaction(target) as new:
         if not _update_copy(old.db, new, grading, from_file=source == default_url):
             raise NotMoved(_("That database already contains a gradebook. Pass an empty database to --db."))
     if target == default_url:
@@ -121,30 +120,15 @@ def archive(url: str, path: Path, marker: str) -> None:
     Other writers wait in the meantime, so no grade falls between the two. `marker` is committed with the removal, which
     keeps a repeated call from overwriting the copy with the emptied gradebook."""
     tables = Base.metadata.tables
-    with _transaction(url) as live:
+    with copying.transaction(url) as live:
         if live.execute(tables["course"].select().where(tables["course"].c.id == marker)).first():
             return
-        with atomic_path(path) as temporary, _transaction(f"sqlite:///{temporary}") as copy:
-            _copy(live, copy)
+        with atomic_path(path) as temporary, copying.transaction(f"sqlite:///{temporary}") as copy:
+            copying.copy(live, copy)
         for name in ("grade", "comment", "submitted_notebook", "submitted_assignment", "student"):
             live.execute(tables[name].delete())
         live.execute(tables["assignment"].update().values(duedate=None))
         live.execute(tables["course"].insert().values(id=marker))
-
-
-def copy_to_file(url: str, path: Path) -> None:
-    with _transaction(url) as live, _transaction(f"sqlite:///{path}") as copy:
-        _copy(live, copy)
-
-
-def restore(path: Path, url: str) -> bool:
-    """Fill an empty gradebook from a SQLite file. Returns False, and changes nothing, if it isn't empty."""
-    with _transaction(url) as live:
-        if _has_entries(live):
-            return False
-        with _transaction(f"sqlite:///{path}") as saved:
-            _copy(saved, live)
-    return True
 
 
 def _retire_file(new_url: str, grading: Path, course_id: str) -> None:
@@ -157,7 +141,7 @@ def _retire_file(new_url: str, grading: Path, course_id: str) -> None:
         return  # The address never changed, so the record still identifies a copy that a later attempt may reuse.
     backup = grading / f"gradebook-until-{datetime.datetime.now():%F-%H%M%S}.db"
     should_rename = diverged = False
-    with _transaction(new_url) as new:
+    with copying.transaction(new_url) as new:
         if default_file.exists():
             with Gradebook(f"sqlite:///{default_file}", course_id) as old:
                 old_checksum, new_checksum = _checksum(old.db), _checksum(new)
@@ -179,45 +163,17 @@ def _retire_file(new_url: str, grading: Path, course_id: str) -> None:
         raise NotMoved(_(text, path=backup))
 
 
-@contextlib.contextmanager
-def _transaction(url: str) -> Iterator[sqlalchemy.Connection]:
-    """Open a transaction on a gradebook with other writers locked out, and create any missing tables in it."""
-    engine = sqlalchemy.create_engine(url, poolclass=sqlalchemy.NullPool)
-    with engine.begin() as connection:
-        is_postgres = engine.dialect.name == "postgresql"
-        # The server may still be committing the copy of a killed attempt, including tables we can't see yet.
-        lock = "SELECT pg_advisory_xact_lock(hashtext('faultlab'))" if is_postgres else "BEGIN IMMEDIATE"
-        connection.exec_driver_sql(lock)
-        Base.metadata.create_all(connection)
-        if is_postgres:
-            connection.exec_driver_sql(f"LOCK TABLE {', '.join(Base.metadata.tables)} IN EXCLUSIVE MODE")
-        yield connection
-        _stamp_version(connection)
-
-
-def _stamp_version(connection: sqlalchemy.Connection) -> None:
-    """Record the schema version for `nbgrader db upgrade`. nbgrader only does that in a database with no tables."""
-    if not sqlalchemy.inspect(connection).has_table("alembic_version"):
-        connection.exec_driver_sql("CREATE TABLE alembic_version (version_num VARCHAR(32) NOT NULL)")
-    if not connection.exec_driver_sql("SELECT 1 FROM alembic_version").first():
-        # Fails on an older schema, which must not be labeled as current.
-        for table in Base.metadata.sorted_tables:
-            connection.execute(table.select().limit(0))
-        insert = sqlalchemy.text("INSERT INTO alembic_version VALUES (:version)")
-        connection.execute(insert, {"version": nbgrader.api.get_alembic_version()})
-
-
 def _update_copy(old: Any, new: sqlalchemy.Connection, grading: Path, from_file: bool) -> bool:
     """Bring `new` up to date with `old`. Returns False, and changes nothing, if `new` has data that we didn't copy."""
     copies = _read_move_record(grading).get("copies", [])
-    if _has_entries(old):
+    if copying.has_entries(old):
         checksum = _checksum(new)
         is_current = checksum == _checksum(old)
         # Without a record, an identical database is taken for our copy only during the course's first move.
         is_ours = checksum in copies or (is_current and not any(grading.glob("gradebook-until-*")))
-        if _has_entries(new) and not is_ours:
+        if copying.has_entries(new) and not is_ours:
             return False
-        _copy(old, new)  # even if it's current, because the checksum leaves out the revision (`spare.py`)
+        copying.copy(old, new)  # even if it's current, because the checksum leaves out the revision (`spare.py`)
         copies.append(_checksum(new))
     # Written before the commit, so no copy ever exists without a record.
     atomic_write(grading / MOVE_RECORD, json.dumps({"copies": copies, "from_file": from_file}))
@@ -231,28 +187,7 @@ def _read_move_record(grading: Path) -> dict[str, Any]:
         return {}
 
 
-def _data_tables() -> list[sqlalchemy.Table]:
-    """Return every table except `course`, which gains a row whenever nbgrader sees a new course ID."""
-    return [table for table in Base.metadata.sorted_tables if table.name != "course"]
-
-
-def _has_entries(database: Any) -> bool:
-    return any(database.execute(table.select().limit(1)).first() for table in _data_tables())
-
-
 def _checksum(database: Any) -> str:
     """Return a digest of a gradebook's contents that doesn't depend on row order or on the database engine."""
-    rows = (repr((table.name, *row)) for table in _data_tables() for row in database.execute(table.select()))
+    rows = (repr((table.name, *row)) for table in copying.data_tables() for row in database.execute(table.select()))
     return hashlib.sha256(b"".join(sorted(hashlib.sha256(row.encode()).digest() for row in rows))).hexdigest()
-
-
-def _copy(old: Any, new: sqlalchemy.Connection) -> None:
-    for table in reversed(_data_tables()):
-        new.execute(table.delete())
-    course = Base.metadata.tables["course"]
-    existing_ids = new.scalars(course.select()).all()
-    for row in old.execute(course.select().where(course.c.id.not_in(existing_ids))).mappings():
-        new.execute(course.insert(), dict(row))
-    for table in _data_tables():
-        for rows in old.execute(table.select()).mappings().partitions(ROWS_AT_ONCE):
-            new.execute(table.insert(), [dict(row) for row in rows])

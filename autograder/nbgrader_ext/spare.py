@@ -63,12 +63,12 @@ class Spare:
         saved = self._saved_revision()  # first, because a concurrent save raises it last
         if not saved or self._revision() >= saved:
             return
-        from autograder.nbgrader_ext import database  # imports nbgrader, which takes seconds
+        from autograder.nbgrader_ext import copying  # imports nbgrader, which takes seconds
 
         with locked(self._lock):
             if self._revision() >= saved:  # another process has just restored it
                 return
-            if not database.restore(self.path, self._url):
+            if not copying.restore(self.path, self._url):
                 text = N_(
                     "The gradebook {path} is older than the rest of the course, so it lacks recent scores and "
                     "extensions. Move its file away or empty its database, and the next command will restore it from "
@@ -102,9 +102,9 @@ class Spare:
             _set_revision(live, revision + 1)
             with atomic_path(self.path) as temporary:
                 if self._is_postgres:
-                    from autograder.nbgrader_ext import database
+                    from autograder.nbgrader_ext import copying
 
-                    database.copy_to_file(self._url, temporary)
+                    copying.copy_to_file(self._url, temporary)
                 else:
                     # Unlike a copy of the file, this fails on corrupted pages, so the last good spare copy stays.
                     live.execute("VACUUM INTO ?", [str(temporary)])
