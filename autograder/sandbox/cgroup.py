@@ -15,32 +15,10 @@ import time
 from pathlib import Path
 
 from autograder.sandbox import watch
+from faultlab.sim import cgroups
 
 PREFIX = "faultlab-"
 _serial = itertools.count()
-_V2 = ""  # /proc/self/cgroup lists the v2 hierarchy with an empty controller name
-_Groups = dict[str, tuple[Path, Path]]  # (mount point, this process's group directory) by v1 controller, or `_V2`
-
-
-def _own_groups() -> _Groups:
-    mounts: dict[str, tuple[str, Path]] = {}  # (the group that's mounted, mount point) by controller
-    for line in Path("/proc/self/mountinfo").read_text().splitlines():  # proc(5) gives the format
-        mount_fields, _, filesystem_fields = line.partition(" - ")
-        root, mount_point = mount_fields.split()[3:5]
-        kind, _, options = filesystem_fields.split()[:3]
-        if kind == "cgroup2":
-            mounts[_V2] = (root, Path(mount_point))
-        elif kind == "cgroup":
-            mounts |= dict.fromkeys(options.split(","), (root, Path(mount_point)))
-    groups = {}
-    for line in Path("/proc/self/cgroup").read_text().splitlines():
-        _, controllers, path = line.split(":", 2)
-        for controller in controllers.split(","):
-            if controller in mounts:
-                root, mount = mounts[controller]
-                relative_path = os.path.relpath(path, root) if path.startswith(root) else "."
-                groups[controller] = (mount, Path(os.path.normpath(mount / relative_path)))
-    return groups
 
 
 def _remove_orphans(parent: Path) -> None:
@@ -86,24 +64,20 @@ class Group:
 
 
 def create(memory_bytes: int, tasks: int) -> Group | None:
-    try:
-        groups = _own_groups()
-    except OSError, ValueError:
-        return None
     pid = str(os.getpid())
     name = f"{PREFIX}{pid}-{watch.born(pid)}-{next(_serial)}"
-    if "memory" in groups:
-        return _create_v1(groups, name, memory_bytes, tasks)
-    return _create_v2(groups, name, memory_bytes, tasks)
+    if cgroups.folders("memory"):
+        return _create_v1(name, memory_bytes, tasks)
+    return _create_v2(name, memory_bytes, tasks)
 
 
-def _create_v1(groups: _Groups, name: str, memory_bytes: int, tasks: int) -> Group | None:
+def _create_v1(name: str, memory_bytes: int, tasks: int) -> Group | None:
     limits = {"memory": ("memory.limit_in_bytes", memory_bytes), "pids": ("pids.max", tasks)}
     group = Group([], version=1)
     for controller, (file, limit) in limits.items():
-        if controller not in groups:
+        if not (folders := cgroups.folders(controller)):
             continue
-        _mount, parent = groups[controller]
+        parent = folders[0]
         try:
             _remove_orphans(parent)
             directory = parent / name
@@ -119,17 +93,13 @@ def _create_v1(groups: _Groups, name: str, memory_bytes: int, tasks: int) -> Gro
     return group
 
 
-def _create_v2(groups: _Groups, name: str, memory_bytes: int, tasks: int) -> Group | None:
-    if _V2 not in groups:
-        return None
-    mount, parent = groups[_V2]
-    while True:  # find the nearest group that delegates both controllers
+def _create_v2(name: str, memory_bytes: int, tasks: int) -> Group | None:
+    for parent in cgroups.folders(cgroups.V2):  # find the nearest group that delegates both controllers
         with contextlib.suppress(OSError):
             if {"memory", "pids"} <= set((parent / "cgroup.subtree_control").read_text().split()):
                 break
-        if mount not in parent.parents:
-            return None
-        parent = parent.parent
+    else:
+        return None
     directory = parent / name
     try:
         _remove_orphans(parent)

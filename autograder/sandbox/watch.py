@@ -16,21 +16,16 @@ from pathlib import Path
 
 import psutil
 
+from faultlab.sim import cgroups
+
 PAGE_BYTES = os.sysconf("SC_PAGE_SIZE")
 TICKS_PER_S = os.sysconf("SC_CLK_TCK")
-CGROUPS = Path("/sys/fs/cgroup")
 _expected_load = 0.0  # judges per CPU; see `expect_load`
 
 
 def cores() -> int:
     """Return how many CPUs this process can use. A container's quota is often far below the number it can see."""
-    count = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    for names in (["cpu.max"], ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"]):  # cgroup v2, then v1
-        with contextlib.suppress(OSError, ValueError):
-            quota, period = map(int, " ".join((CGROUPS / name).read_text() for name in names).split())
-            if quota > 0:
-                count = min(count, max(1, quota // period))
-    return count
+    return max(1, int(min([os.process_cpu_count() or 1, *cgroups.cpu_quotas()])))
 
 
 def expect_load(judges: int) -> None:

@@ -140,11 +140,10 @@ def test_the_time_that_is_left_follows_from_the_pace():
     assert (time_left(20, 4, 30), time_left(20, 30, 30)) == (" · about 2:10 left", "")
 
 
-def test_a_container_s_quota_bounds_the_cores(tmp_path, monkeypatch):
-    monkeypatch.setattr(watch, "CGROUPS", tmp_path)
-    monkeypatch.setattr(watch.os, "sched_getaffinity", lambda pid: range(64))
-    for quota, cores in (("max", 64), ("300000", 3), ("50000", 1)):
-        (tmp_path / "cpu.max").write_text(f"{quota} 100000\n")
+def test_a_container_s_quota_bounds_the_cores(monkeypatch):
+    monkeypatch.setattr(watch.os, "process_cpu_count", lambda: 64)
+    for quotas, cores in (([], 64), ([8, 3.5], 3), ([0.5], 1)):
+        monkeypatch.setattr(watch.cgroups, "cpu_quotas", quotas.copy)
         assert watch.cores() == cores
 
 

@@ -166,8 +166,8 @@ def test_the_local_judge_skips_ahead_only_if_the_other_can_finish_the_rest(above
 def test_the_judges_fit_within_the_accounts_limits(tmp_path, monkeypatch, variables, files, expected):
     memory = psutil.virtual_memory()._replace(total=64 << 30)
     monkeypatch.setattr(psutil, "virtual_memory", lambda: memory)
-    monkeypatch.setattr(cores.watch, "cores", lambda: 16)
-    monkeypatch.setattr(cores.cgroup, "_own_groups", lambda: {"": (tmp_path, tmp_path / "server")})
+    monkeypatch.setattr(cores.os, "process_cpu_count", lambda: 16)
+    monkeypatch.setattr(cores.cgroups, "folders", lambda _controller: [tmp_path / "server", tmp_path])
     for name in ("CPU_LIMIT", "MEM_LIMIT"):
         monkeypatch.setenv(name, variables.get(name, ""))
     for name, text in files.items():

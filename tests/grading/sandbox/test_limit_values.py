@@ -4,11 +4,11 @@ from autograder.judge import job
 from autograder.sandbox import cgroup
 
 
-def test_a_version_1_cgroup_counts_swap_toward_the_memory_limit(tmp_path):
-    groups = {controller: (tmp_path, tmp_path / controller) for controller in ("memory", "pids")}
-    for _mount, folder in groups.values():
-        folder.mkdir()
-    cgroup._create_v1(groups, "box", 4096, 7)
+def test_a_version_1_cgroup_counts_swap_toward_the_memory_limit(tmp_path, monkeypatch):
+    monkeypatch.setattr(cgroup.cgroups, "folders", lambda controller: [tmp_path / controller])
+    for controller in ("memory", "pids"):
+        (tmp_path / controller).mkdir()
+    cgroup._create_v1("box", 4096, 7)
     assert {path.relative_to(tmp_path).as_posix(): path.read_text() for path in tmp_path.glob("*/box/*")} == {
         "memory/box/memory.limit_in_bytes": "4096",
         "memory/box/memory.memsw.limit_in_bytes": "4096",

@@ -1,13 +1,11 @@
 """A search stops before its container runs out of memory. The cgroups here are ordinary folders."""
 
-import builtins
-
 import pytest
 
 from faultlab.checks.judging.play import play_once
 from faultlab.checks.judging.registry import Check
 from faultlab.checks.judging.subject import LocalChannel, Subject
-from faultlab.sim import Bounds, Node, explore, search
+from faultlab.sim import Bounds, Node, cgroups, explore, search
 
 MIB = 2**20
 GIB = 1024 * MIB
@@ -38,23 +36,26 @@ def v1(limit, used=0, cache=0):
 @pytest.fixture
 def container(tmp_path, monkeypatch):
     """Return a function that puts this process, which uses 100 MiB, in the given groups."""
-    real_open = open
-
-    def redirected(path, *arguments, **options):
-        is_cgroup = str(path).startswith(("/sys/fs/cgroup", "/proc/self/cgroup"))
-        return real_open(f"{tmp_path}{path}" if is_cgroup else path, *arguments, **options)
 
     def create(own_groups, groups):
-        files = {"proc/self/cgroup": own_groups}
+        mounts = [
+            f"30 25 0:26 / {tmp_path}/cgroup rw shared:4 - cgroup2 cgroup2 rw",
+            f"31 25 0:27 {'/docker/1f2e' if 'docker' in own_groups else '/'} {tmp_path}/cgroup/memory rw - cgroup "
+            "cgroup rw,cpu,memory",
+            "nonsense",
+        ]
+        files = {"proc/cgroup": own_groups, "proc/mountinfo": "\n".join(mounts)}
         for folder, contents in groups.items():
-            files |= {f"sys/fs/cgroup/{folder}/{name}": value for name, value in contents.items()}
+            files |= {f"cgroup/{folder}/{name}": value for name, value in contents.items()}
         for name, value in files.items():
             (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
             (tmp_path / name).write_text(f"{value}\n")
+        cgroups.folders.cache_clear()
 
-    monkeypatch.setattr(builtins, "open", redirected)
+    monkeypatch.setattr(cgroups, "PROC", tmp_path / "proc")
     monkeypatch.setattr(search, "memory_mib", lambda: 100)
-    return create
+    yield create
+    cgroups.folders.cache_clear()
 
 
 def run(**options):
@@ -65,6 +66,7 @@ FULL = {
     "v2": ("0::/", {"": v2(2 * GIB, 1950 * MIB)}),
     "v2 ancestor": ("0::/pod/app", {"pod": v2(2 * GIB, 1950 * MIB), "pod/app": v2("max", 100 * MIB)}),
     "v2 looser child": ("0::/pod/app", {"pod": v2(2 * GIB, 1950 * MIB), "pod/app": v2(8 * GIB, 100 * MIB)}),
+    "v2 outside its namespace": ("0::/../../other", {"": v2(2 * GIB, 1950 * MIB)}),
     "v1": ("4:cpu,memory:/a/b\n0::/", {"memory/a/b": v1(2 * GIB, 1950 * MIB)}),
     "v1 ancestor": ("4:memory:/a/b", {"memory/a": v1(2 * GIB, 1950 * MIB), "memory/a/b": v1(V1_UNLIMITED)}),
     "v1 mounted at its own group": ("4:memory:/docker/1f2e", {"memory": v1(2 * GIB, 1950 * MIB)}),
@@ -93,6 +95,14 @@ def test_a_search_stops_when_other_processes_have_nearly_filled_the_container(co
 def test_a_search_finishes_where_there_is_room(container, layout):
     container(*ROOMY[layout])
     assert run().exhausted
+
+
+def test_cpu_quotas_are_read_from_every_ancestor_in_both_versions(container):
+    quotas = {"a": {"cpu.max": "150000 100000"}, "a/b": {"cpu.max": "max 100000"}}
+    for folder, quota_us in (("memory", -1), ("memory/c", 300000)):
+        quotas[folder] = {"cpu.cfs_quota_us": quota_us, "cpu.cfs_period_us": 100000}
+    container("4:cpu,memory:/c\n0::/a/b", quotas)
+    assert list(cgroups.cpu_quotas()) == [1.5, 3]
 
 
 @pytest.mark.parametrize("options", [{}, {"score": lambda state: 0}], ids=["breadth first", "guided"])
