@@ -2,9 +2,10 @@
 
 Only the gradebook has the extensions, manual scores, and comments that are in effect, so nothing else can rebuild it.
 
-1. After a change, the gradebook gets the next revision number, and then the spare copy gets the change.
-2. So a gradebook with a lower revision than its spare copy has been lost or replaced. If it's empty, it's restored.
-   Otherwise, someone put it there on purpose, so it's refused and left as it is.
+1. After a change, the gradebook gets the next revision number, and then the spare copy gets the change. So the
+   gradebook has the same revision as its spare copy, or the next one if a save was interrupted.
+2. Any other gradebook doesn't belong with the files in this folder. If it's empty, it's restored. Otherwise, someone
+   put it there on purpose, so it's refused and left as it is.
 
 The spare copy is always a SQLite file. Databases other than SQLite and PostgreSQL don't get one.
 """
@@ -36,15 +37,19 @@ REVISION = "revision-"
 POSTGRES_TABLES = "SELECT tablename FROM pg_tables WHERE schemaname = current_schema() ORDER BY tablename"
 SQLITE_TABLES = "SELECT name FROM sqlite_master WHERE type = 'table'"
 ENTRY_TABLES = (
-    "student",
-    "assignment",
-    "source_cell",
-    "submitted_assignment",
-    "submitted_notebook",
-    "grade",
-    "comment",
+    *("student", "assignment", "source_cell"),
+    *("submitted_assignment", "submitted_notebook", "grade", "comment"),
 )
 MARKS = {"grade": ("manual_score", "extra_credit", "needs_manual_grade"), "comment": ("manual_comment",)}
+OLDER = N_(
+    "The gradebook {path} is older than the rest of the course, so it lacks recent scores and extensions. Move its "
+    "file away or empty its database, and the next command will restore it from {spare}. To keep it as it is, delete "
+    "{spare}."
+)
+NEWER = N_(
+    "The gradebook {path} is newer than the rest of the course, so another copy of the course may be using it. To go "
+    "back to this folder's own, move its file away or switch to an empty database. To keep it, delete {spare}."
+)
 
 
 class Spare:
@@ -59,22 +64,16 @@ class Spare:
         self._is_supported = self._is_postgres or (url.startswith("sqlite:///") and "?" not in url)
 
     def check(self) -> None:
-        """Apply rule 2. Raises EnrollmentError if the gradebook is older than its spare copy, or unreadable."""
-        saved = self._saved_revision()  # first, because a concurrent save raises it last
-        if not saved or self._revision() >= saved:
+        """Apply rule 2. Raises EnrollmentError if the gradebook is refused or unreadable."""
+        if self._lead() in (0, 1):
             return
         from autograder.nbgrader_ext import copying  # imports nbgrader, which takes seconds
 
         with locked(self._lock):
-            if self._revision() >= saved:  # another process has just restored it
+            if (lead := self._lead()) in (0, 1):  # another process was saving or restoring
                 return
             if not copying.restore(self.path, self._url):
-                text = N_(
-                    "The gradebook {path} is older than the rest of the course, so it lacks recent scores and "
-                    "extensions. Move its file away or empty its database, and the next command will restore it from "
-                    "{spare}. To keep it as it is, delete {spare}."
-                )
-                raise EnrollmentError(_(text, path=self._name, spare=self.path))
+                raise EnrollmentError(_(NEWER if lead > 0 else OLDER, path=self._name, spare=self.path))
         text = N_("The gradebook {path} was missing or empty, so it was restored from {spare}.")
         print(_(text, path=self._name, spare=self.path), file=sys.stderr, flush=True)
 
@@ -94,12 +93,10 @@ class Spare:
             return
         self.check()
         with locked(self._lock), self._connect() as live:
-            revision = _revision_in(live)
-            if not _has_entries(live):
+            saved, revision = self._saved_revision(), _revision_in(live)
+            if not _has_entries(live) or (0 < saved == revision and self.fingerprint() == old_fingerprint):
                 return
-            if self.fingerprint() == old_fingerprint and 0 < revision == self._saved_revision():
-                return
-            _set_revision(live, revision + 1)
+            _set_revision(live, (saved or revision) + 1)
             with atomic_path(self.path) as temporary:
                 if self._is_postgres:
                     from autograder.nbgrader_ext import copying
@@ -114,8 +111,8 @@ class Spare:
         """Copy only the grades and comments with these IDs, which is fast enough for each of a grader's clicks."""
         self.check()
         with locked(self._lock):
-            revision = self._revision()
-            if not 0 < revision == self._saved_revision():  # the spare copy lacks more than these
+            revision = self._saved_revision()
+            if not revision or self._lead():  # the spare copy lacks more than these
                 self.save()
                 return
             with self._connect() as live, _connect_sqlite(self.path) as spare:
@@ -128,9 +125,12 @@ class Spare:
                     spare.executemany(f"UPDATE {table} SET {assignments} WHERE id = ?", rows)
                 _set_revision(spare, revision + 1)
 
-    def _revision(self) -> int:
+    def _lead(self) -> int:
+        """Return how many revisions the gradebook is ahead of its spare copy, or 0 if there's no copy."""
+        if not (saved := self._saved_revision()):
+            return 0
         with self._connect() as live:
-            return _revision_in(live)
+            return _revision_in(live) - saved
 
     def _saved_revision(self) -> int:
         """Return 0 if there's no spare copy, or if it's unreadable. The next save then replaces it."""
