@@ -182,7 +182,7 @@ class _Scoring:
 
 
 def _reject_other_assignment(course: Course, assignment: str, column: str) -> None:
-    title = column.partition("(")[0].strip().casefold()  # Canvas adds the assignment's ID in parentheses
+    title = re.split(r"[(\[]| Points Grade <", column)[0].strip().casefold()  # an LMS adds an ID or a maximum
     if title != assignment.casefold() and title in map(str.casefold, [*course.assignments(), *course.syllabus._exams]):
         text = N_("The column {column!r} is named after another assignment. To use it for {name} anyway, add --column.")
         raise CourseError(_(text, column=column, name=assignment))

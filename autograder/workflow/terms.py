@@ -16,7 +16,8 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import archived, syllabus, syllabus_file
+from autograder.decoding import encoding_of
+from autograder.grades import archived, syllabus
 from autograder.grades.gradebook import ADDRESS
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import versions
@@ -166,7 +167,7 @@ def _remove_dates(course: Course) -> str | None:
 
 def _undated(data: bytes) -> bytes | None:
     """Apply `without_dates` to a file's contents and keep its encoding. Returns None if it has no dates."""
-    encoding = syllabus_file.encoding_of(data)
+    encoding = encoding_of(data)
     text = re.sub(r"\r\n?", "\n", data.decode(encoding, "surrogateescape"))
     return None if (undated := without_dates(text)) == text else undated.encode(encoding, "surrogateescape")
 

@@ -9,6 +9,7 @@ from autograder.grades import enrollment, score_summary, syllabus
 from autograder.manual_grading import actions, questions
 from autograder.workflow.course import Course
 from faultlab.workspace import builds
+from tests.commands import score_so_far
 from tests.compatibility.courses import faultlab, restore_databases, rows_of
 from tests.compatibility.releases import each_saved, read_json
 
@@ -59,6 +60,20 @@ def test_an_archived_term_exports_the_same_grades(term, tmp_path):
 
 
 @pytest.mark.slow
+def test_an_archived_term_keeps_the_totals_that_it_had_until_an_appeal(term, tmp_path):
+    """With full credit at 90%, 17.1 of 20 earned 95 points. Today, the late penalty would leave 90."""
+
+    def totals():
+        faultlab("archive", TERM, "export", "--total", str(tmp_path / "now.csv"))
+        return [row["total"] for row in rows_of(tmp_path / "now.csv")]
+
+    assert totals() == ["95.0", "95.0"]
+    assert "Course passed with 95 points" in faultlab("archive", TERM, "progress", "--student", "ada")
+    faultlab("archive", TERM, "score", NAME, "9", "--student", "bob")
+    assert totals() == ["95.0", "50.0"]
+
+
+@pytest.mark.slow
 def test_the_grading_view_shows_the_reusable_comments_and_the_rubric(term):
     course = Course(term)
     question = questions.find_question(course, NAME, NAME, "limits-reasons")
@@ -88,4 +103,5 @@ def test_an_instructors_own_checks_give_the_same_grades_again(term, tmp_path):
     faultlab("archive", TERM, "grade", NAME, "--again", "--student", "ada", "--jobs", "1")
     assert read_json(record)["judged_at"] != before
     faultlab("archive", TERM, "export", str(tmp_path / "now.csv"))
-    assert [row["score"] for row in rows_of(tmp_path / "now.csv")] == ["17.1", "17.1"]
+    # The record has no history to show that the written answer is unchanged, so its score waits for a review.
+    assert [score_so_far(row) for row in rows_of(tmp_path / "now.csv")] == ["17.1", "17.1"]

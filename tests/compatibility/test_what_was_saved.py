@@ -136,7 +136,7 @@ def test_old_grades_change_only_on_request_and_then_by_the_current_rules(saved, 
         assert now.keys() == then.keys()
         points[student] = sum(v["score"] for v in now.values())
     assert points == {"ada": adas, "bob": 12.0} and now["pn_counter-repeated"]["status"] == "wrong"
-    ada, bob = unpadded(faultlab("progress"))
+    ada, bob, *_waiting = unpadded(faultlab("progress"))
     assert ada.startswith(f"ada likes {adas + 1.5} of 17") and bob.startswith("bob likes 13.5 of 17"), (
         "manual points stay"
     )

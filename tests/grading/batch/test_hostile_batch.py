@@ -267,7 +267,7 @@ def test_a_zero_and_a_missing_grade_differ_in_the_export(batch):
         rows = {row["student_id"]: row for row in csv.DictReader(file)}
     assert (rows["blank"]["score"], rows["blank"]["status"]) == ("0.0", "graded")
     assert (rows["broken"]["score"], rows["broken"]["status"]) == ("", "ungradable")
-    assert (rows["good"]["score"], rows["good"]["status"]) == ("5.0", "manual grading pending")
+    assert (rows["good"]["score"], rows["good"]["status"]) == ("", "manual grading pending")
 
 
 def test_a_submission_sees_no_file_of_the_course_and_no_other_submission(batch):

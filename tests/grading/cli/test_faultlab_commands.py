@@ -78,7 +78,7 @@ def test_progress_and_export_show_every_learner(graded):
     target = graded.root / "out.csv"
     faultlab("export", str(target))
     with target.open() as file:
-        assert {r["student_id"]: float(r["score"]) for r in csv.DictReader(file)} == {"ada": 5.0, "bob": 1.0}
+        assert {r["student_id"]: float(r["raw_score"]) for r in csv.DictReader(file)} == {"ada": 5.0, "bob": 1.0}
 
 
 def test_points_given_by_a_person_reach_the_feedback(graded):

@@ -1,6 +1,7 @@
 """`faultlab score` in a class of four: ann and bob submitted the notebook, and cat and dan didn't."""
 
 import csv
+import re
 import shutil
 from types import SimpleNamespace
 
@@ -83,23 +84,30 @@ def test_an_entered_score_replaces_the_notebook_and_its_penalty_until_it_is_clea
     assert column("score", "--assignment", "counter") == {"ann": "5.0", "bob": "9.0", "cat": "", "dan": ""}
     assert column("late_submission_penalty", "--assignment", "counter")["bob"] == "0.0"
     assert "counts again: 2.5 of 10" in faultlab("score", "counter", "--student", "bob", "--clear")
-    assert column("total", "--total")["bob"] == "15.0"
+    assert column("counter", "--total")["bob"] == "2.5"
 
 
 def test_scores_and_excusals_reach_every_export(tiny):
     faultlab("score", "oral", "--student", "ann", "--student", "Cat Gamma", "15")
     faultlab("score", "counter", "--student", "cat", "--student", "dan", "--excuse")
     faultlab("score", "oral", "--student", "dan", "EX")
+    faultlab("score", "oral", "--student", "bob", "0")
     assert column("total", "--total") == {"ann": "60.0", "bob": "15.0", "cat": "75.0", "dan": ""}
     totals = {"ann": "60", "bob": "15", "cat": "75"}
     assert column("total", "--total", "--for", "csv") == totals | {"dan": ""}
-    assert column("Course total", "--total", "--for", "canvas") == totals | {"dan": "EX"}
-    assert column("Course total", "--total", "--for", "moodle") == totals | {"dan": "-"}
-    assert column("counter", "--for", "canvas") == {"ann": "5", "bob": "2.5", "cat": "EX", "dan": "EX"}
-    assert column("oral", "--for", "moodle") == {"ann": "15", "bob": "-", "cat": "15", "dan": "-"}
-    assert '"Excluded": cat (counter), dan (counter), dan (oral).' in exported("--for", "moodle")[1]
+    assert column("Course total", "--total", "--for", "canvas") == {
+        "ann": "60%",
+        "bob": "15%",
+        "cat": "75%",
+        "dan": "EX",
+    }
+    assert column("Course total", "--total", "--for", "moodle") == totals
+    # Neither LMS converts points to its own maximum, so both get percentages.
+    counter = {"ann": "50%", "bob": "25%", "cat": "EX", "dan": "EX"}
+    assert column("counter", "--for", "canvas", "--assignment", "counter") == counter
+    assert column("oral", "--for", "moodle", "--assignment", "oral") == {"ann": "75", "bob": "0", "cat": "75"}
+    assert '"Excluded": cat (counter), dan (counter).' in faultlab("export", "--for", "moodle")
     assert column("counter status", "--for", "csv")["cat"] == "excused"
-    assert "no score for oral, so it counts as 0: bob." in exported("--total")[1]
     instructor.export(tiny.course(), tiny.root / "plugin.csv")
     exported()
     assert (tiny.root / "plugin.csv").read_text() == (tiny.root / "out.csv").read_text()
@@ -109,22 +117,64 @@ def test_scores_and_excusals_reach_every_export(tiny):
 
 def test_every_export_names_the_students_it_leaves_out():
     faultlab("drop", "dan")
-    assert column("Course total", "--total", "--for", "canvas") == {"ann": "30", "bob": "15", "cat": "0"}
-    for options in ([], ["--total"], ["--for", "csv"], ["--for", "moodle"], ["--for", "canvas", "--total"]):
+    faultlab("score", "oral", "0", *(f"--student={student}" for student in ("ann", "bob", "cat")))
+    assert column("Course total", "--total", "--for", "moodle") == {"ann": "30", "bob": "15", "cat": "0"}
+    for options in ([], ["--total"], ["--for", "csv"], ["--for", "canvas", "--total"]):
         assert "Left out dropped students: dan." in exported(*options)[1]
     assert "no submission or score: cat." in exported("--for", "canvas", "--assignment", "counter")[1]
     assert "has been dropped" in faultlab("score", "oral", "--student", "dan", "5", ok=False)
 
 
-def test_a_later_submission_is_reported_until_the_entry_is_confirmed(tiny):
-    faultlab("score", "counter", "--student", "cat", "3")
-    assert "earlier entry" not in faultlab("progress")
-    tiny.hand_in("cat", tiny.filled())
-    for output in (faultlab("progress"), exported("--for", "canvas")[1]):
-        assert "cat's notebook for counter has changed" in output
-    assert "cat" not in faultlab("progress", "--student", "ann")
-    faultlab("score", "counter", "--student", "cat", "3")
-    assert "earlier entry" not in faultlab("progress")
+@pytest.mark.parametrize("entry", [["3"], ["--adjust", "-2"]])
+def test_an_entry_waits_after_a_later_submission_until_it_is_confirmed(tiny, entry):
+    faultlab("score", "counter", "--student", "ann", *entry)
+    tiny.hand_in("ann", tiny.filled(f"{tiny.RIGHT}\n# again", why=tiny.WRITTEN), when="2026-01-02 10:00:00")
+    faultlab("grade", "counter")
+    assert column("score", "--assignment", "counter")["ann"] == ""
+    assert "faultlab score counter --student ann --clear" in faultlab("progress")
+    assert "--clear" not in faultlab("progress", "--student", "bob")
+    faultlab("score", "counter", "--student", "ann", *entry)
+    assert column("score", "--assignment", "counter")["ann"] == "3.0"
+
+
+def test_a_total_waits_for_a_missing_exam_score():
+    faultlab("score", "oral", "--student", "ann", "15")
+    assert column("Course total", "--total", "--for", "moodle") == {"ann": "60"}
+    assert column("total", "--total") == {"ann": "60.0", "bob": "", "cat": "", "dan": ""}
+    assert column("score", "--assignment", "oral", "--zeros")["bob"] == ""
+    assert "oral (no score yet): bob, cat, dan\n    Run `faultlab score oral --from FILE`" in faultlab("progress")
+    assert "`faultlab score oral 0 --student bob`" in faultlab("progress", "--student", "bob")
+
+
+def test_an_adjustment_keeps_the_late_penalty():
+    assert "bob: 4 of 10 (adjusted by +3; " in faultlab("score", "counter", "--student", "bob", "--adjust", "+3")
+    faultlab("grade", "counter", "--again", "--student", "bob")
+    assert column("score", "--assignment", "counter")["bob"] == "4.0"
+    assert "bob: 5 of 10 (adjusted by +5; " in faultlab("score", "counter", "--student", "bob", "--adjust", "50")
+    assert "bob: 2.5 of 10" in faultlab("score", "counter", "--student", "bob", "--clear")
+    assert [
+        re.search(r"adjusted by .*\d", line.partition(score_log.grader_name())[0])[0] for line in history("counter")
+    ] == ["adjusted by +3", "adjusted by +3 → +50", "adjusted by +50 → 0"]
+    for arguments in (
+        ["oral", "--adjust", "1"],
+        ["counter", "--adjust", "nan"],
+        ["counter", "--adjust", "1", "--student", "cat"],
+    ):
+        assert faultlab("score", "--student", "bob", *arguments, ok=False).count("\n") == 1
+    assert column("score", "--assignment", "counter")["bob"] == "2.5"
+
+
+def test_missing_work_gets_a_zero_on_request_once_its_deadline_has_passed():
+    options = ("--for", "canvas", "--assignment", "counter")
+    faultlab("deadline", "counter", "--extend", "9000d", "--student", "dan")
+    assert column("counter", *options) == {"ann": "50%", "bob": "25%"}
+    assert column("counter", *options, "--zeros") == {"ann": "50%", "bob": "25%", "cat": "0%"}
+
+
+def test_canvas_doesnt_get_a_title_that_it_would_skip(tiny):
+    (tiny.root / "course.toml").write_text(SYLLABUS.replace("oral", '"Final Grade"'))
+    faultlab("score", "Final Grade", "--student", "ann", "15")
+    assert column("Final grade", "--for", "canvas", "--assignment", "Final Grade") == {"ann": "75%"}
 
 
 def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
@@ -267,6 +317,15 @@ def test_an_archived_term_keeps_its_scores_and_the_new_one_starts_empty():
     assert "40 course points" in faultlab("archive", "fall", "progress", "--student", "cat")
 
 
+def test_an_archived_total_is_stored_only_if_it_is_final(monkeypatch):
+    faultlab("score", "oral", "--student", "bob", "20")
+    faultlab("new-term", "fall")
+    monkeypatch.setattr(final_grade, "round_half_up", lambda _points: 0.0)  # stands in for a new formula
+    faultlab("archive", "fall", "export", "--total", "out.csv")
+    with open("out.csv", encoding="utf-8") as file:
+        assert [row["total"] for row in csv.DictReader(file)] == ["", "55.0", "", ""]
+
+
 @pytest.mark.parametrize("command", ["fetch", "release", "grade", "deadline"])
 def test_notebook_commands_explain_that_an_exam_has_none(command):
     assert "oral has no notebook" in faultlab(command, "oral", ok=False)
@@ -281,7 +340,10 @@ def test_an_unknown_exam_shows_the_lines_to_add(tiny):
 def test_changing_or_removing_an_exam_is_reported(tiny):
     faultlab("score", "oral", "--student", "ann", "15")
     (tiny.root / "course.toml").write_text(SYLLABUS.replace("points = 20", "points = 30"))
-    assert "entered out of 20, but now count out of 30" in faultlab("progress")
+    assert "oral (the exam's maximum changed after the score was entered): ann" in faultlab("progress")
+    assert column("score", "--assignment", "oral")["ann"] == ""
+    faultlab("score", "oral", "--student", "ann", "15")
+    assert column("score", "--assignment", "oral")["ann"] == "15.0"
     (tiny.root / "course.toml").write_text(SYLLABUS.replace("oral", "viva"))
     assert "The scores for oral don't count" in faultlab("progress")
 

@@ -6,10 +6,11 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from autograder.grades import calendar, full_credit, late_days, lowest_scores, status, syllabus
-from autograder.grades.final_grade import CAPSTONE, EXERCISES, Points, block_of
+from autograder.grades import calendar, entered, late_days, lowest_scores, status, syllabus, waiting
+from autograder.grades.final_grade import AREAS, CAPSTONE, EXERCISES, Points, block_of
 from autograder.grades.late_charge import LateCharge
 from autograder.grades.record import ClassGrades
+from autograder.grades.score_log import Change
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.reports import class_table, progress
 
@@ -135,48 +136,48 @@ def test_a_total_with_an_unconfirmed_score_is_not_final(load):
         ({}, True),
         ({"status": status.PENDING, "ungraded": 10}, True),
         ({"status": status.OUTDATED}, False),
-        ({"waits_for": "a"}, False),
+        ({"doubt": waiting.Wait(waiting.FREE_DAYS, "a")}, False),
     ],
 )
 def test_a_pass_is_announced_only_if_grading_cannot_lower_the_total(load, fields, is_settled):
     rows, scheme = [row("b", 100), row("exam", 100), row("c", 90, **fields)], load(HOMEWORK).scheme
     own = progress.Progress([], [], block_of(rows, scheme), is_theirs=False)
     assert own.grade.passed
-    for text in (class_table.render(ClassGrades.from_rows(rows, scheme)), " ".join([own.result(), *own.steps()])):
-        assert ("course passed" in text.lower()) == is_settled
-        assert ("may lower the total" in text) != is_settled
+    assert ("Course passed" in own.result()) == is_settled
+    assert ("may still fall" in " ".join(own.steps())) != is_settled
+    assert ("course passed" in class_table.render(ClassGrades.from_rows(rows, scheme))) == (not fields)
 
 
-@pytest.mark.parametrize(
-    ("text", "phrase"),
-    [
-        ("[late]\npercent_per_day = 10", "2 days late"),
-        ("[late]\npercent_per_day = 15", "1 day late"),
-        ("[late]\npercent_per_day = 10\nmax_percent = 20", "however late"),
-        ('[late]\npolicy = "zero"', None),
-        ("full_credit = 100\n[late]\npercent_per_day = 10", None),
-    ],
-)
-def test_staff_learn_how_many_late_days_full_credit_absorbs(load, text, phrase):
-    notes = full_credit.policy_notes(load(text))
-    assert phrase in notes[0] if phrase else not notes
+@pytest.mark.parametrize(("raw_score", "points"), [(100, 8), (80, 8), (40, 4)])
+def test_full_credit_does_not_absorb_a_late_penalty(raw_score, points):
+    penalized = row("3.1-cap", raw_score) | {"score": 0.8 * raw_score, "late_submission_penalty": 0.2 * raw_score}
+    assert block_of([penalized]).total.earned == points
 
 
-def test_staff_learn_whose_penalty_cost_nothing(load):
-    scores = {"ann": 80, "bob": 79}
-    rows = [row("3.1-cap", score, late_submission_penalty=9, student_id=id_) for id_, score in scores.items()]
-    note, advice = full_credit.absorbed_notes(ClassGrades.from_rows(rows, load("").scheme))
-    assert note.endswith(": ann.") and "full_credit = 100" in advice
+@pytest.mark.parametrize(("adjustment", "total"), [(5, 59), (-27, 27), (50, 64)])
+def test_an_adjustment_to_the_capstone_is_not_lost_in_a_full_area(adjustment, total):
+    parts = [status.Part(area.task, area.task_points, area.task_points, False) for area in AREAS[:4]]
+    parts += [status.Part("documents-", 0, 10, False), status.Part("bonus-", 0, 10, False)]
+    change = Change(CAPSTONE, "ann", None, adjustment, 100, "", "command", is_adjustment=True)
+    adjusted = entered.adjust(row(CAPSTONE, 54, parts=parts), {(CAPSTONE, "ann"): change})
+    assert block_of([adjusted]).total.earned == total
+
+
+def test_only_the_total_is_rounded(load):
+    """Each contribution ends in .x5, so rounding them first would give a passing 80."""
+    rows = [row("a", 79), row("b", 79.8), row("c", 79.5), row("exam", 80.125)]
+    block = block_of(rows, load(HOMEWORK).scheme)
+    assert round(sum(points.earned for points in block.exercises.values()), 1) == 80
+    assert (block.total.earned, block.passed) == (79.8, False)
 
 
 def test_the_class_table_has_a_row_for_each_student(load):
     rows = [row("a", 0), row("b", 50, ungraded=10), row("c", 50, late_submission_penalty=5)]
     table = class_table.render(ClassGrades.from_rows(rows, load("drop_lowest = 1" + HOMEWORK).scheme))
-    assert table.splitlines()[:6] == [
+    assert table.splitlines()[:5] == [
         "Student  Full name        a        b        c  Course total",
         "                    of 100   of 100   of 100         of 100",
-        "ann      Ann             0~      50*      50!          30.1  up to 2.7 points awaiting grading",
+        "ann      Ann             0~      50*      50!            30  not final; up to 2.7 points awaiting grading",
         "",
         "* not final   ! late penalty   ~ dropped from the total",
-        "b (awaiting manual grading): ann",
     ]

@@ -8,6 +8,7 @@ import shutil
 import pytest
 
 from autograder.grades import status
+from autograder.grades.final_grade import DEFAULT
 from autograder.grades.record import ClassGrades
 from autograder.lab import actions, home, labels, markers, results
 from autograder.reports import progress
@@ -37,7 +38,7 @@ def set_scores(monkeypatch):
         return about | scores
 
     def set_scores(scores):
-        record = ClassGrades.from_rows(map(row, scores, scores.values()), progress.DEFAULT)
+        record = ClassGrades.from_rows(map(row, scores, scores.values()), DEFAULT)
         monkeypatch.setattr(progress, "_read", lambda *_: (record, []))
 
     return set_scores

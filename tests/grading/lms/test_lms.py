@@ -279,7 +279,8 @@ def grades(monkeypatch):
     def row(student, score, status=grade_status.GRADED, assignment="3.1-cap", **names):
         parts = [grade_status.Part("x", score or 0, 100, status != grade_status.GRADED)]
         about = {"student_id": student, "assignment": assignment, **dict.fromkeys(records.COLUMNS), **names}
-        return {**about, "score": score, "max_score": 100.0, "status": status, "parts": parts}
+        empty = grade_status._empty_row(assignment, student, {}, 100)
+        return empty | {**about, "score": score, "raw_score": score, "status": status, "parts": parts}
 
     rows = [
         row("ann", 12.5, first_name="Анна", last_name="Ли", email="+Ann@x.org"),
@@ -293,12 +294,12 @@ def grades(monkeypatch):
 
 def test_moodle_gets_finished_grades_of_those_whom_it_can_match(grades):
     said = faultlab("export", "--for", "moodle")
-    assert table("moodle-all.csv") == [
-        ["Email address", "First name", "Last name", "3.1-cap", "3.3-backup"],
-        ["b@x.org", "", "'=1+1", "-", "0"],
-        ["+Ann@x.org", "Анна", "Ли", "12.5", "-"],
-    ]
-    assert "able to identify: ed." in said and "aren't final yet: cy." in said
+    header = ["Email address", "First name", "Last name"]
+    # A cell without a grade would erase the one in Moodle, so each assignment has its own file.
+    assert table("moodle-3.1-cap.csv") == [[*header, "3.1-cap"], ["+Ann@x.org", "Анна", "Ли", "12.5"]]
+    assert table("moodle-3.3-backup.csv") == [[*header, "3.3-backup"], ["b@x.org", "", "'=1+1", "0"]]
+    assert "able to identify: ed." in said and "aren't final yet, for cy." in said
+    assert "add --assignment" in faultlab("export", "--for", "moodle", "all.csv", status=1)
 
 
 def test_canvas_gets_its_own_ids_back(grades):
@@ -308,16 +309,21 @@ def test_canvas_gets_its_own_ids_back(grades):
     assert table("canvas-3.1-cap.csv") == [
         ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", "3.1-cap"],
         ["Points Possible", "", "", "", "", "100"],
-        ["Ли, Анна", "51", "007", "ann", "A", "12.5"],
+        ["Ли, Анна", "51", "007", "ann", "A", "12.5%"],
     ]
 
 
 def test_the_block_waits_for_all_that_was_handed_in(grades):
     written("grading/submitted/007/3.2-resilience/x.ipynb", A)
-    assert "aren't final yet: 007, cy." in faultlab("export", "--for", "moodle", "--total")
+    assert "aren't final yet, for 007, cy." in faultlab("export", "--for", "moodle", "--total")
     assert [row[-1] for row in table("moodle-total.csv")] == ["Course total", "1.6", "0"]
     faultlab("export", "--for", "csv", "--total")
-    assert [row[-3] for row in table("csv-total.csv")] == ["total", "0", "1.6", "5", "0", "10"]
+    assert [row[:2] + row[10:] for row in table("csv-total.csv")[:4]] == [
+        ["student_id", "last_name", "total", "not_graded", "passed", "3.1-cap", "3.2-resilience", "3.3-backup"],
+        ["'007", "'=1+1", "", "8", "waiting", "", "waiting", "0"],
+        ["ann", "Ли", "1.6", "0", "no", "12.5", "", ""],
+        ["cy", "", "", "5", "waiting", "waiting", "", ""],
+    ]
 
 
 def test_a_russian_excel_gets_ids_as_text_and_scores_as_numbers(grades):
@@ -340,5 +346,10 @@ def test_the_plain_export_has_the_bytes_of_the_plugin_and_yields_to_its_settings
     faultlab("export")
     assert Path("grades.csv").read_bytes() == Path("plugin.csv").read_bytes()
     written("nbgrader_config.py", 'c.ExportApp.plugin_class = "nbgrader.plugins.CsvExportPlugin"')
+    assert "can't see waiting grades" in faultlab("export", status=1)
+    with course.api.gradebook as gradebook:
+        for grade in gradebook.find_submission_notebook("counter", "counter", "ann").grades:
+            grade.manual_score, grade.needs_manual_grade = 0, False
+        gradebook.db.commit()
     faultlab("export", "--assignment", "counter")
     assert b"status" not in Path("grades.csv").read_bytes()

@@ -305,7 +305,11 @@ def with_scores(monkeypatch, *scores, emails=()):
     rows = []
     for student, assignment, score in scores:
         status = grade_status.NOT_SUBMITTED if score is None else grade_status.GRADED
-        row = {"student_id": student, "assignment": assignment, "score": score, "max_score": 100.0, "status": status}
+        row = grade_status._empty_row(assignment, student, {}, 100) | {
+            "score": score,
+            "raw_score": score,
+            "status": status,
+        }
         row |= dict.fromkeys(records.COLUMNS) | {"email": dict(emails).get(student)}
         rows.append(row | {"parts": [grade_status.Part("x", score or 0, 100, False)]})
         if score is not None:
@@ -318,8 +322,9 @@ def test_an_lms_gets_the_grades_of_both_spellings(monkeypatch):
     scores = [("ANN", "3.1-cap", 88), ("ann", "3.1-cap", None), ("ANN", "3.3-backup", None), ("ann", "3.3-backup", 70)]
     with_scores(monkeypatch, *scores)
     assert "Skipped students" not in faultlab("export", "--for", "moodle") + faultlab("export", "--for", "canvas")
-    assert table("moodle-all.csv")[1:] == [["ann", "Анна", "Ли", "88", "70"]]
-    assert table("canvas-all.csv")[2:] == [["Ли, Анна", "51", "007", "ann", "A", "88", "70"]]
+    for name, score in (("3.1-cap", "88"), ("3.3-backup", "70")):
+        assert table(f"moodle-{name}.csv")[1:] == [["ann", "Анна", "Ли", score]]
+        assert table(f"canvas-{name}.csv")[2:] == [["Ли, Анна", "51", "007", "ann", "A", f"{score}%"]]
 
 
 def test_work_under_both_spellings_waits_for_the_instructor_to_choose(monkeypatch):
@@ -329,13 +334,13 @@ def test_work_under_both_spellings_waits_for_the_instructor_to_choose(monkeypatc
         assert "AB1234, ab1234 belong to one student" in faultlab("export", "--for", "moodle", *option, status=1)
     shutil.rmtree("grading/submitted/AB1234/3.1-cap")
     faultlab("export", "--for", "moodle")
-    assert table("moodle-all.csv")[1:] == [["ann@x.org", "", "Ann Lee", "88"]]
+    assert table("moodle-3.1-cap.csv")[1:] == [["ann@x.org", "", "Ann Lee", "88"]]
 
 
 def test_different_addresses_keep_similar_ids_apart(monkeypatch):
     with_scores(monkeypatch, ("Li", "3.1-cap", 70), ("li", "3.1-cap", 88), emails={"Li": "a@x.org", "li": "b@x.org"})
     faultlab("export", "--for", "moodle")
-    assert [(row[0], row[-1]) for row in table("moodle-all.csv")[1:]] == [("a@x.org", "70"), ("b@x.org", "88")]
+    assert [(row[0], row[-1]) for row in table("moodle-3.1-cap.csv")[1:]] == [("a@x.org", "70"), ("b@x.org", "88")]
 
 
 # Export
@@ -344,8 +349,8 @@ def test_different_addresses_keep_similar_ids_apart(monkeypatch):
 @pytest.mark.parametrize(
     ("language", "labels"),
     [
-        ("en", ['"Map to" to "Email address"', '"New grade item" for 3.1-cap', '"Ignore"']),
-        ("ru", ["«Email address»", "«Адрес электронной почты»", "«Игнорировать»"]),
+        ("en", ['"Map to" to "Email address"', '"New grade item"']),
+        ("ru", ["«Email address»", "«Адрес электронной почты»", "«Новый элемент оценивания»"]),
     ],
 )
 def test_the_moodle_export_names_every_menu_to_set(language, labels, monkeypatch):
@@ -360,8 +365,7 @@ def test_a_full_disk_leaves_the_previous_export_intact(options, course, monkeypa
     sources.register(course, "counter")
     if options == "plugin":
         written("nbgrader_config.py", 'c.ExportApp.plugin_class = "nbgrader.plugins.CsvExportPlugin"')
-    elif options:
-        with_scores(monkeypatch, ("ann", "3.1-cap", 70), emails={"ann": "a@x.org"})
+    with_scores(monkeypatch, ("ann", "3.1-cap", 70), emails={"ann": "a@x.org"})
     path, real_open = written("out/grades.csv", "previous"), Path.open
 
     def full(path, mode="r", *arguments, **settings):

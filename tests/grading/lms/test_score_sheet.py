@@ -151,7 +151,7 @@ def test_random_sheets_read_back_exactly_and_corrupted_ones_never_crash():
         expected = {person.id: rng.randrange(1001) / 100 for person in rng.sample(PEOPLE, rng.randint(1, 4))}
         order = rng.sample(range(3), 3)
         rows = [["student_id", "score", "reason"]]
-        rows += [[_cell(student), _cell(score, point), 'a, "b"; c'] for student, score in expected.items()]
+        rows += [[_cell(student, point), _cell(score, point), 'a, "b"; c'] for student, score in expected.items()]
         text = io.StringIO()
         csv.writer(text, delimiter=separator).writerows([row[place] for place in order] for row in rows)
         assert scores(text.getvalue()) == expected, seed

@@ -227,14 +227,14 @@ def test_the_capstone_s_cells_belong_to_areas_whatever_their_number_and_points()
         "documentation": 5.0,
         "bonus": 5.0,
     }
-    assert (grade.total, grade.missing, grade.passed) == (Points(37, 0, 36), 43.0, False)
+    assert (grade.total, grade.passed) == (Points(37, 0, 36), False)
 
 
 def test_the_block_is_passed_at_80_and_has_at_most_110_points():
     cells = [f"{area.task}1" for area in AREAS]
     chapters = [graded(name, 1.0) for area in AREAS for name in area.exercises]
     best = block_of([*chapters, graded(final_grade.CAPSTONE, 1.2, cells=cells)])
-    assert (best.total.earned, best.passed, best.missing) == (110, True, 0)
+    assert (best.total.earned, best.passed) == (110, True)
     assert block_of([*chapters, graded(final_grade.CAPSTONE, 0.6, cells=cells)]).total.earned == 80.4
     assert not block_of([*chapters, graded(final_grade.CAPSTONE, 0.59, cells=cells)]).passed
 
@@ -358,25 +358,6 @@ def test_columns_line_up(alone, language):
     cell_ends = [[cell.end() for cell in re.finditer(r"\S+(?: \S+)*", line)] for line in lines]
     assert len({tuple(ends[1:3]) for ends in cell_ends}) == 1, "points and maximum, across both tables"
     assert len({ends[3] for ends in cell_ends[:3]}) == 1, "scores"
-
-
-def test_a_class_has_a_line_for_each_assignment_and_one_for_each_block():
-    rows = [{**graded("3.1-cap", share), "student_id": who} for who, share in (("ann", 0.4), ("bob", 0.8))]
-    assert progress.of_class(rows).splitlines() == [
-        "ann  3.1-cap       40 of 100",
-        "bob  3.1-cap       80 of 100",
-        "ann  course total   5 of 100",
-        "bob  course total  10 of 100",
-    ]
-
-
-def test_the_blocks_of_a_class_go_into_a_spreadsheet_in_which_names_stay_text(tmp_path):
-    about = {"first_name": "=1+1", "last_name": None, "email": ""}
-    progress.write_blocks([{**graded("3.1-cap", 0.4), **about}], tmp_path / "block.csv")
-    assert (tmp_path / "block.csv").read_text().splitlines() == [
-        "student_id,last_name,first_name,email,cap,resilience,recovery,consistency,documentation,bonus,total,not_graded,passed",
-        "ann,,'=1+1,,5.0,0.0,0.0,0.0,0.0,0.0,5.0,0.0,no",
-    ]
 
 
 def test_the_grading_page_has_the_same_table():

@@ -9,6 +9,7 @@ import pytest
 from click.testing import CliRunner
 
 from autograder.cli import main
+from tests.commands import score_so_far
 
 
 @pytest.fixture
@@ -41,7 +42,7 @@ def school(tiny_class, tmp_path, monkeypatch, empty_gradebook):
         def scores(self, *prefix):
             self(*prefix, "export", "grades.csv")
             with open("grades.csv", encoding="utf-8") as file:
-                return {row["student_id"]: row["score"] for row in csv.DictReader(file)}
+                return {row["student_id"]: score_so_far(row) for row in csv.DictReader(file)}
 
     root = tmp_path / "course"
     made = School(root, empty_gradebook)

@@ -55,7 +55,7 @@ def test_a_score_for_unreadable_work_follows_its_author_too(school):
         archive.writestr("Participant_21_assignsubmission_file/work.pdf", "%PDF")
     school("import", "moodle.zip", *worksheet(rows, anonymous=True), status=1)
     school("score", "counter", "--student", "participant-18", "3")
-    assert "work from participant-21 for counter couldn't be imported" in exported(school)[1]
+    assert "aren't final yet, for participant-21." in exported(school)[1]
     school("score", "counter", "--student", "participant-21", "7")
     school("import", *worksheet(rows))
     assert school.scores() == {"ann": "3.0", "bob": "7.0"}
@@ -68,4 +68,4 @@ def test_the_export_names_work_that_was_missing_from_the_download(school):
     school("score", "counter", "--student", "participant-18", "7")
     grades, said = exported(school)
     assert grades == {"Participant 18": "7.00", "Participant 21": ""}
-    assert "participant-21 that hasn't been imported" in said
+    assert "aren't final yet, for participant-21." in said

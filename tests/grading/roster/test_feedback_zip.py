@@ -53,7 +53,7 @@ def test_the_zip_has_current_pages_and_names_everyone_who_is_left_out(school):
 
     school.roster("Identifier,Full name\nParticipant 418,Bob Ray\n", "--assignment", "counter")
     school.write(Path("grading/submitted/ann/counter/counter.ipynb"), school.work("newer"))
-    assert "aren't final yet: ann." in school(*EXPORT)
+    assert "aren't final yet, for ann." in school(*EXPORT)
     assert list(uploaded()) == [(418, "feedback-counter.html")]
     assert "--assignment NAME" in school("export", "--feedback", status=1)
 

@@ -127,9 +127,10 @@ def test_an_extension_that_came_before_the_due_date_isnt_forgotten(school, remed
     rows = [Sent("ann", 1, -5), Sent("bob", 2, 60, extension=72)]
     school("import", download(school, rows), *worksheet(rows))
     Path("course.toml").write_text(moodle.SETTINGS)
-    assert "deadlines of bob don't apply" in school("progress")
+    school("grade", "counter")
+    assert "before there was a due date): bob" in school("progress")
     school(*remedy)
-    assert "don't apply" not in school("progress")
+    assert "before there was a due date" not in school("progress")
     assert late_days(school) == {"ann": 0, "bob": 0}
 
 
@@ -147,7 +148,7 @@ def test_a_corrected_time_zone_doesnt_favor_the_draft(school, wrong, right, ahea
     school("import", download(school, draft), *worksheet(draft, ahead=ahead), "--timezone", wrong)
     command = "import", download(school, final), *worksheet(final, ahead=ahead), *right
     assert "whether it's newer" in school(*command, status=1)
-    assert "work from bob for counter couldn't be imported" in school("progress")
+    assert "counter (the latest work couldn't be imported): bob" in school("progress")
     school(*command, "--student", "bob")
     school(*command)
     assert (school.labels(), late_days(school)) == ({"bob": "final"}, {"bob": 0})
@@ -201,7 +202,7 @@ def test_an_old_download_with_a_new_worksheet_leaves_a_reminder(school):
     second = [*first[:2], Sent("cat", 3, 100)]
     school("import", download(school, first), *worksheet(first))
     school("import", "moodle.zip", *worksheet(second))
-    assert "work from cat for counter couldn't be imported" in school("progress")
+    assert "counter (the latest work couldn't be imported): cat" in school("progress")
     assert "bob:" not in school("import", download(school, second), "--roster=worksheet.csv", "--student=cat")
     assert "couldn't be imported" not in school("progress")
 

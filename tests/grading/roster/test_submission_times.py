@@ -77,9 +77,9 @@ def test_a_resubmission_is_held_until_it_comes_with_its_own_time(school):
     assert "hasn't changed" in school("import", download(school, FIRST), *worksheet(SECOND))
     assert (school.labels()["eve"], late_days(school)["eve"]) == ("draft", 0)
     school("score", "counter", "--student", "ann", "5")
-    assert "work from eve for counter couldn't be imported" in school("export")
+    assert "counter (the latest work couldn't be imported): eve" in school("progress")
     assert "(on time) → 2026-03-07" in school("import", download(school, SECOND), *worksheet(SECOND))
-    assert "couldn't be imported" not in school("export")
+    assert "couldn't be imported" not in school("progress")
 
     school.write(Path("emailed.ipynb"), school.work("corrected"))
     assert "→ unknown" in school("import", "emailed.ipynb", "--student", "eve")

@@ -12,7 +12,7 @@ from autograder.grades.text import score_of
 from autograder.submissions.versions import Version
 from autograder.workflow import enrolled
 from autograder.workflow.course import run_step
-from tests.commands import faultlab
+from tests.commands import faultlab, score_so_far
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow, pytest.mark.essential]
 
@@ -70,7 +70,7 @@ def test_every_command_counts_late_days_on_the_calendar(course, due, submitted, 
     assert remark in score_of(score_summary.read(course.root / "grading/feedback/ann/counter/counter.html"))
     faultlab("export", "out.csv")
     with open("out.csv", encoding="utf-8-sig") as file:
-        assert float(next(csv.DictReader(file))["score"]) == 5 - points
+        assert float(score_so_far(next(csv.DictReader(file)))) == 5 - points
 
 
 def test_nbgrader_alone_reads_local_times_and_counts_calendar_days(course):

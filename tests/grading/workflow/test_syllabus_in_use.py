@@ -11,7 +11,7 @@ from nbgrader.converters.base import NbGraderException
 from autograder.grades import status
 from autograder.reports import progress
 from autograder.workflow import sources
-from tests.commands import faultlab
+from tests.commands import faultlab, score_so_far
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow, pytest.mark.essential]
 
@@ -97,15 +97,14 @@ def test_a_new_date_or_policy_updates_penalties_and_feedback_without_regrading(c
 
 def test_exports_recalculate_stale_penalties(course):
     write(course, "2026-01-03 14:00", PER_DAY)
-    assert "Updated the late penalties for counter" in faultlab("export")
-    assert "Updated" not in faultlab("export")
+    assert (exported()[0]["score"], stored(course, "score")) == ("", 4)
     grade_by_hand(course, 5)
     assert exported()[0]["score"] == "8.0"
     (block,) = exported("--total")
-    assert list(block.items())[4:] == [("other", "80.0"), ("total", "80.0"), ("not_graded", "0.0"), ("passed", "yes")]
+    assert list(block.items())[4:] == [("total", "80.0"), ("not_graded", "0.0"), ("passed", "yes"), ("counter", "8.0")]
     write(course, "2026-01-03 14:00", "percent_per_day = 20", top='use = ["counter"]\npass_mark = 61')
     (block,) = exported("--total", "--for", "csv")
-    assert (block["other"], block["total"], block["passed"]) == ("60", "60", "no")
+    assert (block["counter"], block["total"], block["passed"]) == ("6", "60", "no")
     (course.root / "course.toml").unlink()
     assert "late penalties may be outdated for counter" in faultlab("progress")
     (row,) = exported()
@@ -115,7 +114,7 @@ def test_exports_recalculate_stale_penalties(course):
 def test_a_date_in_the_file_and_one_from_elsewhere_never_overwrite_each_other(course):
     faultlab("deadline", "counter", "--due", "2026-01-01 00:00")
     write(course, late=PER_DAY)
-    assert exported()[0]["score"] == "3.0"
+    assert score_so_far(exported()[0]) == "3.0"
     write(course, "2026-01-05 03:00", PER_DAY)
     for command in (["grade", "counter"], ["feedback", "counter"], ["deadline", "counter"], ["export"], ["progress"]):
         assert '--due "2026-01-05 00:00:00 +0000"' in faultlab(*command, ok=False)
@@ -136,7 +135,7 @@ def test_a_date_in_the_file_and_one_from_elsewhere_never_overwrite_each_other(co
 def test_nbgraders_policy_applies_unless_the_file_has_one(course, setting, score):
     configure(course, setting)
     write(course, "2026-01-04 00:00")
-    assert float(exported()[0]["score"]) == score
+    assert float(score_so_far(exported()[0])) == score
     write(course, "2026-01-04 00:00", PER_DAY)
     assert "overrides the one in nbgrader_config.py" in faultlab("deadline", "counter")
     assert stored(course, "score") == 4.5
@@ -154,7 +153,7 @@ def test_removing_a_policy_that_only_nbgrader_applied_removes_its_penalties(cour
     autograde(course)
     assert stored(course, "score") == 0
     write(course)
-    assert exported()[0]["score"] == "5.0"
+    assert score_so_far(exported()[0]) == "5.0"
 
 
 def test_a_broken_file_stops_grading_but_not_submitting(course):
@@ -210,7 +209,10 @@ def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path
     student = course.course()
     student.exchange.mkdir()
     (course.root / "course.toml").rename(student.exchange / "course.toml")
-    for state, warnings in ((status.PENDING, []), (status.OUTDATED, ["Grading the latest work may lower the total."])):
+    for state, warnings in (
+        (status.PENDING, []),
+        (status.OUTDATED, ["Some grades aren't final, so the total may still fall."]),
+    ):
         page = progress.of_one(student, [row | {"status": state}])
         assert page.steps() == ["Waiting for your instructor to grade counter.", *warnings]
     assert "Feedback for counter: work/counter/feedback/a b.html" in str(page)
@@ -220,9 +222,9 @@ def test_a_student_gets_links_to_feedback_and_no_staff_commands(course, tmp_path
 def test_staff_see_the_class_even_if_it_has_one_student_or_none(course, tmp_path_factory):
     write(course)
     configure(course, f'c.Faultlab.role = "staff"\nc.Exchange.root = "{tmp_path_factory.mktemp("exchange")}"')
-    assert faultlab("progress").splitlines()[-1].split()[:3] == ["ann", "5", "50"]
+    assert ["ann", "5", "50"] in [line.split()[:3] for line in faultlab("progress").splitlines()]
     assert "has 1 student" in str(progress._own_progress(course.course()))
     for path in (course.course().gradebook, course.course().spare.path):
         path.unlink()
     for shown in (faultlab("progress"), str(progress._own_progress(course.course()))):
-        assert shown.strip().endswith("Passing score: 80 of 100.\n\nNothing has been graded yet.")
+        assert "Passing score: 80 of 100.\n\nNothing has been graded yet." in shown
