@@ -85,8 +85,8 @@ def leading_rows(text: str) -> Iterator[Row]:
 
 
 def unquoted(cell: str) -> str:
-    """Undo the two ways to mark a value as text in a spreadsheet: ="007" and '007."""
-    return re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])""", r"\1", cell)
+    """Undo the ways to mark a value as text in a spreadsheet: ="007", '007, and Brightspace's #007."""
+    return re.sub(r"""^="(.*)"$|^'(?=[\d=+@-])|^#(?=[\w.@+-]+$)""", r"\1", cell)
 
 
 def rows_below(header: Row, text: str) -> Iterator[tuple[int, list[str]]]:

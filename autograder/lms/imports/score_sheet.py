@@ -1,4 +1,4 @@
-"""Reads one assignment's scores from a CSV file: an examiner's sheet, or an export from Moodle or Canvas.
+"""Reads one assignment's scores from a CSV file: an examiner's sheet, or an export from an LMS.
 
 Anything ambiguous is an error, and one error rejects the whole file, because a misread score would go unnoticed.
 """
@@ -15,8 +15,10 @@ from typing import Any, NamedTuple
 from autograder.grades.enrollment import Enrollment
 from autograder.grades.score_log import EXCUSED, Value
 from autograder.lms import tables
+from autograder.lms.imports import maximums
+from autograder.lms.imports.maximums import NUMBER, to_float
 from autograder.lms.records import Records
-from autograder.lms.students import canvas_rows, names, roster
+from autograder.lms.students import added_rows, names, roster
 from autograder.lms.students.people import KEYS, Person, same_learner
 from autograder.lms.teams.team_columns import title_of
 from autograder.lms.text import tidy
@@ -31,26 +33,12 @@ SUM_WORDS = {"total", "current", "final", "итог", "итого", "итого�
 REASON_TITLES = re.compile(r"reason|comments?|notes?|remarks?|feedback(comments)?|причина|комментари[йи]|примечани[ея]")
 MAXIMUM_TITLES = re.compile(r"max(imum)?(score|grade|points)?|outof|pointspossible|макс(имум|имальн..)?(балл|оценка)?")
 ROW_NUMBER_TITLES = {"", "n", "no", "num", "row", "пп"}
-SUMMARY_ROW = re.compile(
-    r"((class |overall |group )?(total|sum|average|mean|median)"
-    r"|итого|всего|сумма|(общее )?среднее( по группе)?|средний балл)\W*",
-    re.IGNORECASE,
-)
 BLANK = {"", "-", "–", "—", "n/a"}
 NOT_GRADED = {"not yet graded", "еще не оценено"}  # a quiz attempt in Moodle
-# Moodle's gradebook export ends each title with the kind of value, and never gives the maximum.
-MOODLE_POINTS = re.compile(r"\((real|значение)\)$")
-MOODLE_PERCENT = re.compile(r"\((percentage|процент\w*)\)$")
-# As in "Midterm (30%)", where the percentage is probably the exam's share of the course grade.
-WEIGHT = re.compile(r"\d(?<!100) ?(?:%|percent|процент)")
 CANVAS_POSTING = re.compile(r"\w+ Posting( \(.*\))?")
 EXCUSALS = {"ex", "excused", "exempt", "освобожден", "освобождена", "осв", "осв."}
-NUMBER = r"\d+(?:[.,]\d*)?|[.,]\d+"
 # As in "8,5", "85%", "17/20", and "8 pts". The groups are the number, the percent sign, and the denominator.
 SCORE = re.compile(rf"\+?({NUMBER}) ?(?:(%)|(?:/|of|out of|из) ?({NUMBER})|pts?|points?|балл(?:а|ов)?)?", re.ASCII)
-# As in "Score (out of 20)", "Grade/20.00", and "Points (20 pts)".
-STATED_MAXIMUM = re.compile(rf"(?:/|\bout of|\bиз|\bmax\.?|\bмакс\.?) ?({NUMBER})|({NUMBER}) ?(?:pts|points|балл)")
-OTHER_MAXIMUM = N_("These scores are out of {stated}, but --out-of is {most}.")
 
 
 class _ColumnError(CourseError):
@@ -83,8 +71,7 @@ class Sheet:
 
 def parse_score(raw: str, scale: Scale) -> Value:
     """Read 8.5, 8,5, 17/20, 85%, or EX. Returns None for a blank."""
-    text = tidy(raw).casefold().replace("ё", "е")
-    text = re.sub(r"""^="(.*)"$|^'""", r"\1", text)  # a spreadsheet marks text as ="8" or '8
+    text = _normalized(raw)
     if text in BLANK or text in NOT_GRADED:
         return None
     if text in EXCUSALS:
@@ -96,11 +83,16 @@ def parse_score(raw: str, scale: Scale) -> Value:
     return round(score, 2)
 
 
+def _normalized(raw: str) -> str:
+    text = tidy(raw).casefold().replace("ё", "е")
+    return re.sub(r"""^="(.*)"$|^'""", r"\1", text)  # a spreadsheet marks text as ="8" or '8
+
+
 def parse_maximum(raw: str) -> float:
     """Read the value of --out-of."""
-    if not re.fullmatch(NUMBER, raw, re.ASCII) or not 0 < _float(raw) < math.inf:
+    if not re.fullmatch(NUMBER, raw, re.ASCII) or not 0 < to_float(raw) < math.inf:
         raise CourseError(_("--out-of needs a number above 0, but found {value!r}.", value=raw[:50]))
-    return _float(raw)
+    return to_float(raw)
 
 
 def _to_points(text: str, raw: str, scale: Scale) -> float | None:
@@ -109,19 +101,15 @@ def _to_points(text: str, raw: str, scale: Scale) -> float | None:
     if not match:
         return None
     digits, percent_sign, denominator = match.groups()
-    score = _float(digits)
+    score = to_float(digits)
     if percent_sign:
         return score * scale.full / 100
-    out_of = _float(denominator) if denominator else scale.out_of or scale.maximum
-    if re.fullmatch(r"[1-9]\d{0,2}[.,]\d{3}", digits) and score * 1000 <= out_of:  # 1,250 or 1.25?
+    out_of = to_float(denominator) if denominator else scale.out_of or scale.maximum
+    if maximums.THOUSANDS.fullmatch(digits) and score * 1000 <= out_of:
         raise CourseError(_("{value!r} is ambiguous. Remove the thousands separator.", value=raw[:50]))
     if out_of == scale.maximum:
         return score
     return score * scale.full / out_of if out_of else None
-
-
-def _float(text: str) -> float:
-    return float(text.replace(",", "."))
 
 
 class ClassList:
@@ -198,9 +186,7 @@ def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, colum
     text = tables.decode(data)
     table = _Table(text, assignment, scale, column)
     sheet, errors = Sheet(table.header[table.score_column]), []
-    for line, row in tables.rows(text, table.separator):
-        if line <= table.header_line or row == table.header or not any(row):
-            continue
+    for line, row in table.rows:
         try:
             table.add(sheet, line, row, students)
         except _ColumnError as error:
@@ -211,7 +197,6 @@ def parse(data: bytes, assignment: str, scale: Scale, students: ClassList, colum
         errors[ERRORS_SHOWN_MAX:] = [ngettext("{n} more line has an error.", "{n} more lines have errors.", omitted)]
     if errors:
         raise CourseError("\n".join(errors))
-    sheet.is_percent = table.is_percent
     return sheet
 
 
@@ -288,7 +273,7 @@ def _find_header(text: str) -> tables.Row:
 
 def _is_score_title(title: str) -> bool:
     """Matches "Exam score" and "Grade/10.00", but not "Maximum grade" or "Grade can be changed"."""
-    words = _words(re.sub(r"\(.*\)", "", STATED_MAXIMUM.sub("", title.casefold())))
+    words = _words(re.sub(r"\(.*\)", "", maximums.STATED.sub("", title.casefold())))
     return bool(words) and words[-1] in SCORE_WORDS and not MAXIMUM_TITLES.fullmatch(title_of(title))
 
 
@@ -331,82 +316,70 @@ def _likely_columns(titles: dict[int, str], assignment: str) -> list[int]:
 
 
 class _Table:
-    """A file's layout: its separator, its header, and the meaning of each column."""
+    """A file's layout: its rows below the header, and the meaning of each column."""
 
     def __init__(self, text: str, assignment: str, scale: Scale, column: str | None) -> None:
-        self.separator, self.header_line, self.header = _find_header(text)
+        self.separator, header_line, self.header = _find_header(text)
         self.score_column = _score_column(self.header, assignment, column)
         self._scale = scale
         self._student_columns = student_columns(self.header)
         titles = list(enumerate(map(title_of, self.header)))
         self._reason_column = next((index for index, title in titles if REASON_TITLES.fullmatch(title)), None)
         self._maximum_column = next((index for index, title in titles if MAXIMUM_TITLES.fullmatch(title)), None)
-        title = self.header[self.score_column].casefold()
-        # The rest of a Moodle title is the item's name, so "Quiz 1/2, 30% (Real)" says nothing about the scale.
-        is_moodle_points = bool(MOODLE_POINTS.search(title))
-        self.is_percent = not is_moodle_points and bool(re.search(r"%|percent|процент", title))
-        self._may_be_points = bool(WEIGHT.search(title)) and not MOODLE_PERCENT.search(title)
-        if scale.out_of is not None and self._may_be_points:
-            self.is_percent = False
-        if is_moodle_points and scale.out_of is None:
-            message = N_(
-                "Moodle doesn't say what the scores in {column!r} are out of. Add --out-of with the item's maximum "
-                "grade in Moodle, or export the grades as percentages."
-            )
-            raise CourseError(_(message, column=self.header[self.score_column][:100]))
-        if not is_moodle_points and (stated := STATED_MAXIMUM.search(title)):
-            self._check_maximum(stated[1] or stated[2])
+        self._title = self.header[self.score_column]
+        self._stated = maximums.in_title(self._title)
+        self.rows: list[tuple[int, list[str]]] = []
+        for line, row in tables.rows(text, self.separator):
+            if line > header_line and row != self.header and any(row):
+                row += [""] * (len(self.header) - len(row))
+                self.rows.append((line, row))
+                if added_rows.has_maximums(row, self._about_student(row).values()):
+                    self._stated |= maximums.in_cell(row[self.score_column])
 
-    def _check_maximum(self, stated: str) -> None:
-        if not re.fullmatch(NUMBER, stated, re.ASCII):
-            return
-        if self._may_be_points:
-            self.is_percent = self.is_percent and _float(stated) == 100
-            self._may_be_points = False
-        if self.is_percent:
-            return
+    def _about_student(self, row: list[str]) -> dict[str, str]:
+        return {kind: tables.unquoted(row[index]) for kind, index in self._student_columns.items()}
+
+    def _check_maximum(self, row: list[str]) -> None:
+        """Raise unless the file and the command agree on what a plain number is out of.
+
+        --out-of must be a maximum that the file states, if it states any. Without the option, the file must have
+        percentages, state the assignment's maximum and no other, or give no hint of one."""
         maximum, full, out_of = self._scale
-        if out_of is None and _float(stated) not in (maximum, full):
+        stated = self._stated
+        if self._maximum_column is not None:
+            stated = stated | maximums.in_cell(row[self._maximum_column])
+        shown = " / ".join(f"{most:g}" for most in sorted(stated))
+        if out_of is not None:
+            if stated and out_of not in stated:
+                message = N_("These scores are out of {stated}, but --out-of is {most}.")
+                raise _ColumnError(_(message, stated=shown, most=number(out_of, 2)))
+        elif len(stated) > 1 or (not stated and maximums.is_in_doubt(self._title)):
+            message = N_(
+                "Can't tell what the scores in {column!r} are out of. Add --out-of with their maximum, which is 100 "
+                "for percentages."
+            )
+            raise _ColumnError(_(message, column=self._title[:100]))
+        elif not (maximums.is_percent(self._title) or stated <= {maximum, full}):
             message = N_(
                 "These scores are out of {stated}, but the assignment is out of {most}. To convert them, add "
                 "--out-of {stated}."
             )
-            raise _ColumnError(_(message, stated=stated, most=number(maximum, 2)))
-        if out_of is not None and _float(stated) != out_of:
-            raise _ColumnError(_(OTHER_MAXIMUM, stated=stated, most=number(out_of, 2)))
-
-    def _check_percentages(self) -> None:
-        """Raise unless plain numbers under a title with a percent sign can only be percentages."""
-        if self._may_be_points and self._scale.full != 100:
-            message = N_(
-                "The scores in {column!r} could be points or percentages. Add --out-of with their maximum, which is "
-                "100 for percentages."
-            )
-            raise _ColumnError(_(message, column=self.header[self.score_column][:100]))
-        if self._scale.out_of and self._scale.out_of != 100:
-            raise _ColumnError(_(OTHER_MAXIMUM, stated=100, most=number(self._scale.out_of, 2)))
+            raise _ColumnError(_(message, stated=shown, most=number(maximum, 2)))
 
     def add(self, sheet: Sheet, line: int, row: list[str], students: ClassList) -> None:
-        row = row + [""] * (len(self.header) - len(row))
-        cells = {kind: tables.unquoted(row[index]) for kind, index in self._student_columns.items()}
-        raw = row[self.score_column]
-        if "Points Possible" in row:  # Canvas's row of maximum scores
-            if re.fullmatch(NUMBER, raw, re.ASCII) and _float(raw) != 100:
-                self.is_percent = False  # the sign is part of a name such as "Midterm (30%)"
-            self._check_maximum(raw)
-            return
+        cells, raw = self._about_student(row), row[self.score_column]
         if not any(cells.values()) and CANVAS_POSTING.fullmatch(raw):
             if "hidden" in raw:
                 raise _ColumnError(_("Canvas hid these scores. Post the grades in Canvas, and then export them again."))
             return
-        if canvas_rows.is_added(row) or _is_summary(row) or row[0].startswith("# "):
+        if added_rows.is_added(row, cells.values()) or row[0].startswith("# "):
             return
         self._reject_split_cell(row)
-        if self._maximum_column is not None and any(map(str.isdigit, raw)):
-            self._check_maximum(row[self._maximum_column])
-        if self.is_percent and re.fullmatch(NUMBER, raw):
-            self._check_percentages()
-            raw += "%"
+        score = SCORE.fullmatch(_normalized(raw))
+        if score and not (score[2] or score[3]):  # unlike 85% and 17/20, it depends on the column's maximum
+            self._check_maximum(row)
+            if maximums.is_percent(self._title) and self._scale.out_of in (None, 100):
+                sheet.is_percent, raw = True, f"{score[0]}%"
         value = parse_score(raw, self._scale)
         if value is None:
             if any(cells.values()):
@@ -431,9 +404,3 @@ class _Table:
         if is_split or any(row[len(self.header) :]):
             message = N_("Too many columns in {value!r}. Put quotes around any value that contains {sign!r}.")
             raise CourseError(_(message, value=self.separator.join(row)[:100], sign=self.separator))
-
-
-def _is_summary(row: list[str]) -> bool:
-    """Whether this is a row such as "Average,7.5", which has no other text."""
-    labels = [cell for cell in row if any(map(str.isalpha, cell))]
-    return len(labels) == 1 and labels[0] == next(filter(None, row)) and bool(SUMMARY_ROW.fullmatch(labels[0]))

@@ -12,7 +12,7 @@ from difflib import get_close_matches
 from pathlib import Path
 
 from autograder.lms import tables
-from autograder.lms.students import admission, canvas_rows
+from autograder.lms.students import added_rows, admission
 from autograder.lms.students.admission import Roster
 from autograder.lms.students.people import KEYS, VALUE_CHARS_MAX, Person
 from autograder.lms.teams import team_columns, team_lists
@@ -31,7 +31,8 @@ TITLES = {
     "фамилияимяотчество студент учащийся обучающийся слушатель",
     "email": "email emailaddress mail почта элпочта электроннаяпочта адресэлектроннойпочты электронныйадрес",
     "login": "username login sisloginid loginid логин имяпользователя",
-    "number": "idnumber sisuserid studentnumber индивидуальныйномер номерзачетки номерзачетнойкнижки зачетка",
+    "number": "idnumber sisuserid orgdefinedid studentnumber индивидуальныйномер номерзачетки номерзачетнойкнижки "
+    "зачетка",
     "given": "id studentid код",
     "identifier": "identifier идентификатор",
     "section": "section",
@@ -51,8 +52,8 @@ _VAGUE_IDS = {"uid", "sid", "user", "userid", "studentno", "matriculationnumber"
 FIELDS |= _FALLBACK_FIELDS
 PARTICIPANT = re.compile(r"(?:participant|участник) ?(\d+)", re.IGNORECASE)
 NOTHING = {"-", "–", "—", "N/A", "n/a", "#N/A", "#Н/Д", "NULL", "null", "нет"}  # these count as empty
-# A row that isn't a student: a divider, a comment, or a total.
-NOBODY = re.compile(r"\W*|#(?![\dNН]).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
+# A row that isn't a student: a divider, a comment, or a total. Brightspace's rows start and end with "#".
+NOBODY = re.compile(r"\W*|#(?![\dNН]|\w.*#$).*|(total|итого|всего)[\W\d]*", re.IGNORECASE)
 DESTROYED = re.compile(r"^\d([.,]\d+)?E\+\d+$|\?\?|\ufffd", re.IGNORECASE)  # a corrupted value (rule 2)
 _NO_STUDENTS = N_("The roster has no students. Add one row per student below the header.")
 
@@ -76,11 +77,14 @@ def _parse_text(text: str) -> Roster:
         raise CourseError(_(_NO_STUDENTS))
     separator, header_line, header = _find_header(text)
     layout = _layout(header)
+    used = {index for columns in layout for index in columns.values()}
     has_teams = len(layout) > 1 or bool(team_columns.team_columns(header))
     entries = []
     for line, raw in tables.rows(text, separator, clean=str):
         row = [tidy(cell) for cell in raw]
-        if line <= header_line or row == header or NOBODY.fullmatch("".join(row)) or canvas_rows.is_added(row):
+        if line <= header_line or row == header or NOBODY.fullmatch("".join(row)):
+            continue
+        if added_rows.is_added(row, [cell for index, cell in enumerate(row) if index in used]):
             continue
         if layout == [{ANYONE: len(header) - 1}]:  # the members are last, so they need no quotes
             raw[len(header) - 1 :] = [separator.replace("\t", ";").join(raw[len(header) - 1 :])]
@@ -94,7 +98,6 @@ def _parse_text(text: str) -> Roster:
     people = _merge_duplicates(entries)
     if not people:
         raise CourseError(_(_NO_STUDENTS))
-    used = {index for columns in layout for index in columns.values()}
     used.update(admission.standing_columns(header))
     notes = team_lists.assign_teams(header, entries, is_row_per_team=len(layout) > 1)
     return Roster(people, skipped + notes + _ignored_columns(header, used, people), header, entries)

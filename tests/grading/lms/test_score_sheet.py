@@ -42,7 +42,12 @@ def scores(text, encoding="utf-8", column=None, out_of=None, people=PEOPLE):
         "Среднее по группе;;8,50\nОбщее среднее;;8,50\n",
         "Email address,Quiz: Midterm (Percentage)\nann@x.edu,85.00 %\npetr@x.edu,EX\n",
         "Student,Midterm 30% (31)\nPoints Possible,10\nann,8.5\n007,EX\n",
-        "Student,Midterm 30% (31)\nPoints Possible,100\nann,85\n007,EX\n",
+        'Last Name,First Name,Email Address,Midterm\nDate,,,"Mar 1, 2030"\nPoints,,,10\nLee,Ann,ann@x.edu,8.5\n'
+        "I,P,petr@x.edu,EX\n",
+        "Username,Midterm [Total Pts: 10 Score] |481516\nalee,8.50\n007,EX\n",
+        "Username,Midterm Points Grade <Numeric MaxPoints:10 Weight:25>,End-of-Line Indicator\n"
+        "#alee,8.5,#\n#007,EX,#\n",
+        'id,Result (%)\nann,="85"\n007,EX\n',
         "id,Midterm (30%; out of 10)\nann,8.5\n007,EX\n",
         "id,Midterm (30%),Max\nann,8.5,10\n007,EX,\n",
         "id,Midterm (30%)\nann,85%\n007,EX\n",
@@ -86,7 +91,16 @@ def test_ordinary_sheets_give_the_same_scores(text):
         ("id,Grade,Maximum grade\nann,17,20", "add --out-of 20."),
         ("id,Quiz: Midterm (Real)\nann,8", "Add --out-of"),
         ("id,Quiz: Midterm 1/10 30% (Real)\nann,8", "Add --out-of"),
-        ("id,Midterm (30%)\nann,8", "points or percentages"),
+        ("id,Midterm (30%)\nann,8", "Can't tell what the scores in 'Midterm (30%)' are out of"),
+        ("id,Midterm [20]\nann,8", "Add --out-of"),
+        ("id,Midterm (20 Punkte)\nann,8", "Add --out-of"),
+        ("id,Midterm [Total Pts: 20 Score] |481516\nann,8", "add --out-of 20."),
+        ("id,Midterm [Total Pts: up to 20 Score] |481516\nann,8", "add --out-of 20."),
+        ("id,Midterm [Total Pts: 10 Percentage] |481516\nann,8", "Add --out-of"),
+        ('id,"Midterm [Total Pts: 10,000 Score] |481516"\nann,8', "Add --out-of"),
+        ("id,Midterm 2 Points Grade <Numeric MaxPoints:20 Weight:10>\nann,8", "add --out-of 20."),
+        ("id,Midterm/10,Max\nann,8,20", "Add --out-of"),
+        ("Last Name,Email,Midterm\nLee,ann@x.edu,8\nPoints,,20", "add --out-of 20."),
         ("id,Тест: Midterm (Значение)\nann,8", "Add --out-of"),
         ("Student,Midterm\n,Manual Posting (scores hidden from instructors)\nann,", "Post the grades in Canvas"),
         ("id,name\nann,Ann Lee", "Add a column titled score"),
@@ -108,12 +122,27 @@ def test_the_test_student_is_skipped_when_canvas_splits_names():
     assert [person.login for person in roster.parse(text)] == ["alee"]
 
 
+def stating(most):
+    blackboard, brightspace = f"[Total Pts: {most} Score] |481516", f"Points Grade <Numeric MaxPoints:{most} Weight:25>"
+    endings = [blackboard, brightspace, f"(out of {most})", f"({most} pts)", f"(max: {most})", f"(из {most})"]
+    return [f"Grade/{most}.00", *(f"Midterm {ending}" for ending in endings)]
+
+
+def test_a_maximum_in_a_title_is_never_ignored():
+    for seed in range(100):
+        rng = random.Random(seed)
+        most = rng.randint(11, 200)
+        unfamiliar = [f"Midterm {form.format(most)}" for form in ("({})", "[0-{}]", "<sur {}>", "- {} P", "| {}")]
+        with pytest.raises(CourseError, match="--out-of"):
+            scores(f"id,{rng.choice(stating(most) + unfamiliar)}\nann,8")
+
+
 def test_out_of_converts_plain_numbers_just_as_a_fraction_does():
     for seed in range(100):
         rng = random.Random(seed)
         out_of = rng.randint(1, 200)
         score = rng.randint(0, 4 * out_of) / 4
-        title = rng.choice(["Quiz: Midterm 30% (Real)", "Midterm (30%)", f"Grade/{out_of}.00", "score"])
+        title = rng.choice(["Quiz: Midterm 30% (Real)", "Midterm (30%)", "score", *stating(out_of)])
         expected = round(10 * score / out_of, 2)
         text = f"id,{title}\nann,{score}\n007,{score}/{out_of}\nsam1,50%"
         assert scores(text, out_of=out_of) == {"ann": expected, "007": expected, "sam1": 5}, seed
