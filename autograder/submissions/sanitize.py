@@ -34,6 +34,9 @@ from faultlab.i18n import LANGUAGES, N_, _, number
 from faultlab.workspace import migration, untouched
 
 BYTES_MAX = 32_000_000
+TOO_DEEP = N_(
+    "The file's JSON is nested too deeply to be a notebook. Submit the .ipynb file that contains your answers."
+)
 CELLS_MAX = 2_000
 SOURCE_CHARS_MAX = 1_000_000
 # The key of the file that stands for a notebook which is not in the submission (`files.settle_names`).
@@ -95,10 +98,7 @@ def examine(
     except Ungradable as error:
         return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=str(error))
     except RecursionError:
-        reason = _(
-            "The file's JSON is nested too deeply to be a notebook. Submit the .ipynb file that contains your answers."
-        )
-        return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=reason)
+        return Examined(_notebook([_blank(t) for t in trusted], None), ungradable=_(TOO_DEEP))
     return Examined(
         _notebook(cells, language_of(raw)),
         findings,
@@ -144,6 +144,8 @@ def read(data: bytes) -> Data:
     try:
         # Windows writes UTF-16 where a program's output goes into a file.
         raw = json.loads(data.decode(json.detect_encoding(data)))
+    except RecursionError as error:
+        raise Ungradable(_(TOO_DEEP)) from error
     except UnicodeDecodeError as error:
         raise Ungradable(_("This is a binary file, not a notebook. Submit the original .ipynb file.")) from error
     except ValueError as error:

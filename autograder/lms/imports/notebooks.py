@@ -79,7 +79,9 @@ class Reader:
                 return None
             shared = {path: sanitize.shared_cells(marks, cells) for path, cells in self.cells.items()}
             candidates = (path for path in shared if shared[path])
-            self._originals[file.path] = max(candidates, key=lambda p: (shared[p], p.stem in file.name), default=None)
+            names = {file.parts[-1], *earlier_names(file.parts[-1])}  # an assignment's notebooks can share cell IDs
+            ranks = {path: (shared[path], path.name in names, path.stem in file.name) for path in candidates}
+            self._originals[file.path] = max(ranks, key=ranks.__getitem__, default=None)
         return self._originals[file.path]
 
     def _explain_no_notebook(self, files: list[File]) -> str:

@@ -18,7 +18,7 @@ from autograder.lms.imports.layouts import Parcel, Sorter
 from autograder.lms.imports.notebooks import Reader, Work
 from autograder.lms.imports.report import DROPPED, NAMES_MAX, NOT_LISTED, Report
 from autograder.lms.imports.review import Review
-from autograder.lms.imports.senders import group_members, parcel_of
+from autograder.lms.imports.senders import group_members, parcel_of, require_known
 from autograder.lms.imports.time_changes import TimeChanges
 from autograder.lms.imports.uploads import upload_of
 from autograder.lms.records import Records
@@ -108,6 +108,7 @@ class Planner:
         self.saved._unconfirmed = admission.confirm(self.saved._unconfirmed, senders, people)
         if student is not None and files:
             student = people.spelling(student)
+            require_known(people, student, self._has_roster)
             parcels = [parcel_of(self.membership, student, parcels, files)]
             if parcels[0].sender and student in group_members(self.membership, parcels[0].sender):
                 student = None  # it's still the whole group's work
@@ -240,6 +241,10 @@ class Planner:
         report.name(DROPPED, self.membership.skipped, NAMES_MAX)
         added = people.known.keys() - self._enrolled.keys()
         report.name(N_("Added students: {names}."), added, NAMES_MAX)
+        old_names = {person.name for person in self._enrolled.values()}
+        new_names = {person.name for person in people.known.values()} - old_names
+        text = N_("Check the spelling of these names: {names}. If one is garbled, import a roster saved as CSV UTF-8.")
+        report.name(text, (name for name in new_names if not name.isascii()), NAMES_MAX)
         if any(anonymous.is_stand_in(people.known[student]) for student in added):
             report.told.append(_(anonymous.HOW_TO_REVEAL))
         if self._has_unconfirmed and self.saved._unconfirmed:

@@ -1,14 +1,18 @@
-"""Finds one student's files in an import, for --student."""
+"""Finds one student's files in an import, for --student.
+
+Files from different or unknown senders are never merged, because a download from any LMS could look like that.
+"""
 
 import contextlib
 import copy
 from dataclasses import replace
+from difflib import get_close_matches
 
 from autograder.grades.team_names import MOODLE_DEFAULT_GROUPS
-from autograder.lms.imports.archives import File
+from autograder.lms.imports.archives import ARCHIVE, File
 from autograder.lms.imports.layouts import Parcel
 from autograder.lms.students import names
-from autograder.lms.students.people import VALUE_CHARS_MAX, Person, Unclear
+from autograder.lms.students.people import VALUE_CHARS_MAX, People, Person, Unclear
 from autograder.lms.teams.membership import Membership
 from autograder.workflow.course import _INVALID_ID, NAME, CourseError
 from faultlab.i18n import N_, _
@@ -27,34 +31,52 @@ def group_members(membership: Membership, sender: Person) -> list[str]:
 
 
 def parcel_of(membership: Membership, student: str, parcels: list[Parcel], files: list[File]) -> Parcel:
-    """Return the student's part of a class's download, or else all the files as one submission."""
-    if student not in membership.people.known and not (NAME.fullmatch(student) and len(student) <= VALUE_CHARS_MAX):
+    """Return the files that are under the student's name, or else the import's only submission."""
+    people, source = membership.people, files[0].parts[0]
+    is_named_after_student = people.spelling(ARCHIVE.sub("", source)).casefold() == student.casefold()
+    if is_named_after_student and not any(parcel.from_lms for parcel in parcels):
+        return Parcel(source, None, [replace(file, parts=file.parts[1:] or file.parts) for file in files])
+    if len(parcels) == 1 and (parcels[0].from_lms or sum(file.is_notebook for file in files) <= 1):
+        _reject_other_sender(membership, student, parcels[0])
+        own = parcels
+    else:
+        named = [one for one in parcels if one.from_lms or (one.sender and people.knows(one.sender.name))]
+        # Outside a class's download, a file that names no known student may be part of this one's work.
+        is_sorted = len(named) == len(parcels) or sum(parcel.from_lms for parcel in parcels) > 1
+        own = _sent_by(membership, student, named) if is_sorted else []
+    if len(own) != 1:
+        text = N_(
+            "Can't tell which of these files are from {student}. Put only that student's files in a folder named "
+            "{student}, and import it."
+        )
+        raise CourseError(_(text, student=student))
+    return own[0] if own[0].from_lms else replace(own[0], sender=None)  # a file's name says nothing new about them
+
+
+def require_known(people: People, student: str, has_roster: bool) -> None:
+    """Only a course's first student can be new, because after that, an unknown ID is probably a typo."""
+    if student in people.known:
+        return
+    if people.known or has_roster:
+        nearest = get_close_matches(student, people.known, n=1)
+        hint = [_("Did you mean {name}?", name=name) for name in nearest]
+        unknown = _("Unknown student {student!r}.", student=student[:VALUE_CHARS_MAX])
+        raise CourseError(" ".join([unknown, *hint, _("To add a student, import a roster that lists them.")]))
+    if not NAME.fullmatch(student) or len(student) > VALUE_CHARS_MAX:
         raise CourseError(_(_INVALID_ID, name=student))
-    from_lms = [parcel for parcel in parcels if parcel.from_lms]
-    if len(from_lms) == 1:
-        _reject_other_sender(membership, student, from_lms[0])
-        return replace(from_lms[0], files=[file for parcel in parcels for file in parcel.files])
-    if not from_lms:
-        nested = [replace(file, parts=file.parts[1:] or file.parts) for file in files]
-        return Parcel(files[0].parts[0], None, nested)
+
+
+def _sent_by(membership: Membership, student: str, parcels: list[Parcel]) -> list[Parcel]:
     trial = copy.deepcopy(membership.people)  # identifying a sender also records the match
     own, ungrouped = [], []
-    for parcel in from_lms:
+    for parcel in parcels:
         sender = parcel.sender or Person()
         with contextlib.suppress(Unclear):
             if sender.name in MOODLE_DEFAULT_GROUPS:
                 ungrouped.append(parcel)
             elif student in (group_members(membership, sender) or [trial.identify(sender, (), only_known=True).id]):
                 own.append(parcel)
-    if not own and student not in membership.enrollment.roster_teams:
-        own = ungrouped
-    if len(own) != 1:
-        text = N_(
-            "This download contains submissions from several students. Remove --student, or import just that "
-            "student's files."
-        )
-        raise CourseError(_(text))
-    return own[0]
+    return own if own or student in membership.enrollment.roster_teams else ungrouped
 
 
 def _reject_other_sender(membership: Membership, student: str, parcel: Parcel) -> None:

@@ -39,6 +39,12 @@ def agree(one: str, other: str) -> bool:
     return set(first) <= set(second) or set(second) <= set(first) or bool(forms(first) & forms(second))
 
 
+def differ_in_accents(one: str, other: str) -> bool:
+    """Whether two Latin names could be one name in two encodings, as Søren and Sřren are."""
+    first, second = (re.sub(r"[^\0-\x7f]", "?", name) for name in (one, other))
+    return first == second and any(map(str.isalpha, first))
+
+
 def as_id(name: str) -> str:
     """Turn a name into an ID that's safe for shells, file systems, and nbgrader."""
     joined = "-".join(words(name))

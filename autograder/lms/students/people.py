@@ -56,7 +56,8 @@ class Person:
 
     @property
     def keys(self) -> list[tuple[str, str]]:
-        return [(key, value.casefold()) for key in KEYS if (value := getattr(self, key))]
+        # A stored key may have the # that Brightspace puts before it.
+        return [(key, value.casefold().removeprefix("#")) for key in KEYS if (value := getattr(self, key))]
 
     @property
     def _id_and_name(self) -> str:
@@ -173,7 +174,8 @@ class People:
         if match := self._only_student(self._by_key(row), exact=row.given):
             equal_keys = {key for key, _value in set(row.keys) & set(match.keys)}
             # A roster's own ID isn't enough, because two sections' rosters may both count from 1.
-            is_consistent = names.agree(row.name, match.name) and not row.contradicts(match)
+            is_same_name = names.agree(row.name, match.name) or names.differ_in_accents(row.name, match.name)
+            is_consistent = is_same_name and not row.contradicts(match)
             if match.id in taken or not (equal_keys - {"given"} or is_consistent):
                 raise Unclear(_(_TAKEN, student=match.id))
             return match

@@ -124,10 +124,6 @@ class Membership:
         students = [person.id for person in self.people.known.values() if not anonymous.is_stand_in(person)]
         return [student for student in students if key(student) not in accounted_for]
 
-    def enrolled(self, students: list[str]) -> list[str]:
-        self.skipped.update(student for student in students if key(student) in self.dropped)
-        return [student for student in students if key(student) not in self.dropped]
-
     def authors(self, sender: Person, assignments: Collection[str], only_known: bool) -> list[str]:
         """Return the students who get credit for the sender's work. Raises Unclear if that can't be determined."""
         if sender.name in MOODLE_DEFAULT_GROUPS:
