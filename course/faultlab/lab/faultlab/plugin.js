@@ -7,6 +7,7 @@ import { skipHiddenButtons } from "./toolbar.js";
 import { h } from "./dom.js";
 import { guard } from "./guard.js";
 import { config, inCourse, isOnHub, jupyter, translator } from "./host.js";
+import { fixReportLinks } from "./report-links.js";
 import { autosaveDocuments } from "./saving/autosave.js";
 import { holdUnrequestedDialogs } from "./saving/dialogs.js";
 import { reportOffline, serverFiles } from "./saving/server-files.js";
@@ -75,6 +76,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   if (config.role === "site") return;
 
   autosaveDocuments(app, serverFiles, isLearnersWork);
+  fixReportLinks(app);
   // A notice that the server is down can't get its text from the server.
   translator(config.language).catch(console.warn);
   ["home.css", "chapter.css"].forEach(addStyle);

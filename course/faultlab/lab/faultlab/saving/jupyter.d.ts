@@ -57,5 +57,8 @@ export interface Dialog {
 
 export interface App {
   readonly docRegistry: { addWidgetExtension(factory: string, extension: object): void };
-  readonly serviceManager: { readonly serverSettings: { readonly baseUrl: string } };
+  readonly serviceManager: {
+    readonly serverSettings: { readonly baseUrl: string };
+    readonly contents: { getDownloadUrl(path: string): Promise<string> };
+  };
 }
