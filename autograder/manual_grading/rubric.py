@@ -7,12 +7,10 @@ Every copy is scored against the installed table. Saved points are matched by th
 criterion that replaces another keeps its place and points.
 """
 
-import re
 from collections.abc import Sequence
 
+from autograder.grades.rubric_lines import EARNED
 from faultlab.authoring.rubric import Criterion
-
-EARNED = re.compile(r"[✓◐✗] (?P<earned>\d+(?:\.\d+)?)/(?P<possible>\d+(?:\.\d+)?) (?P<label>.+)")
 
 
 def join_comment(comment: str, earned: Sequence[float] | None, criteria: Sequence[Criterion]) -> str | None:

@@ -13,15 +13,15 @@ from nbconvert.filters import Highlight2HTML
 from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
-from autograder.grades import entered, page_summary, score_summary, status, submission_times
+from autograder.grades import page_summary, rubric_lines, score_summary, status, submission_times, syllabus
 from autograder.grades.record import Grade
 from autograder.grades.syllabus_file import SyllabusError
+from autograder.nbgrader_ext import explanation
 from autograder.nbgrader_ext import grades as nbgrader_ext_grades
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
 from autograder.submissions.question_title import question_title
 from autograder.submissions.sanitize import language_of
-from autograder.submissions.student_ids import key
 from faultlab.checks.judging.money import HALVED
 from faultlab.checks.judging.results.summary import is_summary_cell
 from faultlab.checks.judging.results.tasks import tasks_in
@@ -31,7 +31,7 @@ TEMPLATES = Path(__file__).parent / "templates"
 
 
 class GetScores(GetGrades):
-    """nbgrader's GetGrades, extended to set `waits` on each cell that's awaiting manual grading."""
+    """nbgrader's GetGrades, extended with the grade that counts and the page's explanation of it."""
 
     def preprocess(self, nb: Any, resources: dict[str, Any]) -> tuple[Any, dict[str, Any]]:
         target = resources["nbgrader"]
@@ -48,27 +48,37 @@ class GetScores(GetGrades):
                     metadata["comment"] = comment.comment
                 if grade := grades.get(name):
                     metadata.update(score=grade.score, points=points[name], waits=bool(grade.needs_manual_grade))
+                    metadata["changes"] = explanation.staff_changes(grade, metadata.get("comment") or "", points[name])
+            notebooks = submitted.assignment.notebooks
             penalty = submitted.late_submission_penalty or 0
-            stored_penalty = sum(each.late_submission_penalty or 0 for each in submitted.assignment.notebooks)
+            stored_penalty = sum(each.late_submission_penalty or 0 for each in notebooks)
             # Add these up here, because nbgrader's own total scans every grade in the course.
             score = sum(grade.score for grade in grades.values())
+            target["name"] = explanation.name_of(gradebook, target["student"])
+            target["not_final"] = explanation.why_not_final(record, any(g.needs_manual_grade for g in grades.values()))
             if record:
+                rules = syllabus.load(root / syllabus.FILE)
+                target["whose_work"] = explanation.whose_work(gradebook, record.notebook, root / "grading", rules)
+                target["lateness"] = explanation.lateness(record, rules)
+                # An adjustment is for the whole assignment, so only one of its pages has it.
+                if submitted.name == min(each.name for each in notebooks):
+                    target["adjustment"] = record.notebook.adjustment
+                    score += record.notebook.adjustment
                 graded_status = status.status_of(submitted.assignment, complete=True)
                 target["score_summary"] = page_summary.dumps(record.notebook.row, graded_status)
             else:
                 zone = submission_times.calendar_zone(root)
                 target["score_summary"] = score_summary.dumps(submitted.assignment, zone)
-        entry = entered.read(root / "grading").get((target["assignment"], key(target["student"])))
         if record:
             # An nbgrader plugin may charge each notebook differently, so a stored penalty stands while it's current.
             if abs(record.notebook.penalty - stored_penalty) > 1e-5:
                 penalty = record.notebook.penalty_on(score)
-            target["late"] = record.late
-            target["late_by"] = record.notebook.row["late_span"]
-            if entry and record.score is not None:  # it's rescaled if the notebook's points have changed
-                entry = replace(entry, new=record.score, points=record.max_score)
-        target["entered"] = entry
-        target.update(score=max(0.0, score - penalty), max_score=sum(points.values()), late_penalty=penalty)
+            target["late_percent"] = record.notebook.late.percent
+            target["entered"] = record.entry
+            if record.entry and record.score is not None:  # it's rescaled if the notebook's points have changed
+                target["entered"] = replace(record.entry, new=record.score, points=record.max_score)
+        target.update(score=max(0.0, score - penalty), max_score=sum(points.values()))
+        target.update(before_penalty=score, late_penalty=penalty)
         return nb, resources
 
     def _record(self, target: dict[str, str]) -> Grade | None:
@@ -83,12 +93,12 @@ class GetScores(GetGrades):
 
 
 def summary(nb: Any) -> list[dict[str, Any]]:
-    """Return each task's totals and its failed, blank, and pending cells. Tasks with failures come first."""
+    """Return each task's totals and the cells that need a word of explanation. Tasks with failures come first."""
     tasks = []
     for title, cells in tasks_in(nb.cells).items():
         grades = [cell.metadata.nbgrader for cell in cells]
         failed = [cell for cell in cells if _lost_points(cell) and not _is_blank(cell)]
-        failed_checks = [cell for cell in failed if cell.cell_type == "code" and not cell.metadata.nbgrader.solution]
+        failed_checks = [cell for cell in failed if _is_untouched_check(cell)]
         # Sort last any check that lost half its points only because another check failed.
         failed_checks.sort(key=lambda cell: cell.metadata.get("faultlab", {}).get("cause") == HALVED)
         task = {
@@ -99,7 +109,7 @@ def summary(nb: Any) -> list[dict[str, Any]]:
             "failed": failed,
             "fix_first": failed_checks[0].metadata.nbgrader.grade_id if len(failed_checks) > 1 else None,
             "blank": [cell for cell in cells if _lost_points(cell) and _is_blank(cell)],
-            "waiting": [cell for cell in cells if cell.metadata.nbgrader.get("waits")],
+            "noted": [cell for cell in cells if not _lost_points(cell) and _has_note(cell)],
         }
         tasks.append(task)
     return sorted(tasks, key=lambda task: not task["failed"])
@@ -120,10 +130,22 @@ def _lost_points(cell: Any) -> bool:
     return metadata.score < metadata.points and not metadata.get("waits")
 
 
+def _is_untouched_check(cell: Any) -> bool:
+    metadata = cell.metadata.nbgrader
+    return cell.cell_type == "code" and not metadata.solution and not metadata.get("changes")
+
+
+def _has_note(cell: Any) -> bool:
+    metadata = cell.metadata.nbgrader
+    words = rubric_lines.own_words(metadata.get("comment") or "")
+    return bool(metadata.get("waits") or metadata.get("changes") or words not in ("", NO_RESPONSE))
+
+
 def _is_blank(cell: Any) -> bool:
+    """Whether it wasn't attempted, and staff have left it at that."""
     # A graded notebook's metadata records the status only as the title's first character: "○" is "not attempted".
     title = cell.metadata.get("faultlab", {}).get("title", "")
-    return title.startswith("○") or cell.metadata.nbgrader.get("comment") == NO_RESPONSE
+    return (title.startswith("○") or cell.metadata.nbgrader.get("comment") == NO_RESPONSE) and not _has_note(cell)
 
 
 class _TemplateCache(jinja2.BytecodeCache):
@@ -163,6 +185,7 @@ class FeedbackExporter(HTMLExporter):
                 "number": number,
                 "language": language(),
                 "summary": summary,
+                "own_words": rubric_lines.own_words,
                 "questions": _question_titles(nb),
             }
             self.environment.bytecode_cache = _TemplateCache()

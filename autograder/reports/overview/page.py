@@ -75,7 +75,7 @@ class Overview:
         student = grade.student
         if grade.score is None:
             return grade.remarks
-        learner = {**grade.row, "parts": (), "statuses": None, "score_text": str(grade)}
+        learner = {**grade.row, "parts": (), "statuses": None, "score_text": str(grade), "waits": grade.is_waiting}
         if grade.notebook.score is None:  # an entered score, with no graded notebook behind it
             self.learners.append(learner)
             return ""
