@@ -10,7 +10,7 @@ import click
 
 from autograder.cli.common import _echo_lines, assignment_argument, command, describe_error, echo, student_filter
 from autograder.cli.help_pages import TranslatedCommand
-from autograder.workflow import downloaded, learner, releasing, updating
+from autograder.workflow import downloaded, enrolled, learner, releasing, updating
 from autograder.workflow.course import Course, CourseError
 from faultlab import i18n
 from faultlab.console import escape_controls
@@ -145,7 +145,9 @@ def report(notebook: str | None, name: str) -> None:
 )
 @click.argument("assignment", metavar="ASSIGNMENT|NOTEBOOK")
 @student_option
-@click.option("--anyway", is_flag=True, help=N_("Submit even if the notebook can't be autograded."))
+@click.option(
+    "--anyway", is_flag=True, help=N_("Submit even if the notebook can't be autograded or replaces a teammate's work.")
+)
 def submit(assignment: str, student: str | None, anyway: bool) -> None:
     course = Course()
     if downloaded.is_file_name(assignment):
@@ -156,6 +158,8 @@ def submit(assignment: str, student: str | None, anyway: bool) -> None:
             echo(_(text, other=newer.name, path=shlex.quote(str(newer))), err=True)
         if backup:
             echo(_("Moved your previous copy to {path}.", path=course.shown(backup)))
+    if not anyway and (theirs := enrolled.teammates_work(course, assignment)):
+        click.confirm(f"{theirs} {_('Replace it with yours?')}", abort=True)
     findings = learner.submit(course, assignment, student, anyway)
     for finding in [*findings, *learner._late_warnings(course, assignment, student)]:
         echo(_("Warning: {what}", what=finding), err=True)

@@ -37,7 +37,10 @@ def describe(course: Course, name: str, notebook: str) -> Json:
     summary["starters"] = _own_starters(course.work / name / f"{notebook}.ipynb", released)
     if course.role == "solo":
         return summary | {"grade": _grade(course, name, graded_as), "fullCredit": _full_credit(course, name)}
-    return summary | {"receipt": _receipt(course, name, graded_as), "feedback": _feedback(course, name)}
+    summary |= {"receipt": _receipt(course, name, graded_as), "feedback": _feedback(course, name)}
+    if lines := enrolled.status_lines(course, name):
+        summary |= {"notices": lines, "teammatesWork": enrolled.teammates_work(course, name)}
+    return summary
 
 
 def starters(released: list[Json]) -> dict[str, list[str]]:
@@ -139,4 +142,6 @@ def _feedback(course: Course, name: str) -> Json | None:
     if not row.get("feedback"):
         return None
     pages = [page.relative_to(course.root).as_posix() for page in row["feedback"] if page.is_relative_to(course.root)]
-    return {"score": row["score"], "points": row["max_score"], "remarks": entered.remarks_of(row), "pages": pages}
+    marks = {part.name: {"score": part.score, "waits": part.waits} for part in row["parts"]}
+    grade = {"score": row["score"], "points": row["max_score"], "marks": marks if row["score"] is not None else {}}
+    return grade | {"remarks": entered.remarks_of(row), "pages": pages}

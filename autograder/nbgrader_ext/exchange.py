@@ -11,6 +11,7 @@
 from __future__ import annotations
 
 import datetime
+import errno
 import fnmatch
 import glob
 import os
@@ -26,10 +27,10 @@ from nbgrader.api import Gradebook, MissingEntry, Student
 from nbgrader.exchange import ExchangeError
 from nbgrader.exchange.default import ExchangeCollect, ExchangeFetchFeedback, ExchangeReleaseFeedback, ExchangeSubmit
 from nbgrader.utils import ignore_patterns, notebook_hash
-from traitlets.utils.importstring import import_item
 
 from autograder.grades import enrollment, status, submission_times
 from autograder.nbgrader_ext import settings
+from autograder.nbgrader_ext.source_hooks import _workflow
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps, versions
 from autograder.submissions.accounts import Accounts, account_name
@@ -56,10 +57,38 @@ def known_students(course: Any) -> list[str]:
         return sorted(row.id for row in gradebook.db.query(Student.id))
 
 
+def _course(step: Any) -> Any:
+    """Return the `workflow.course.Course` that an exchange step works on."""
+    course = _workflow("course.Course")(Path(step.coursedir.root))
+    course.config = step.config
+    return course
+
+
 class Submit(ExchangeSubmit):
     """nbgrader's submit; it copies what may count for the grade, whole or not at all."""
 
     notebook_texts: Mapping[str, str] = MappingProxyType({})  # by file name, to submit instead of what's on disk
+    can_ask = False  # whether the caller asks before replacing a teammate's work
+    has_receipt = True
+
+    def start(self) -> None:
+        if not self.can_ask and (
+            theirs := _workflow("enrolled").teammates_work(_course(self), self.coursedir.assignment_id)
+        ):
+            text = N_("To replace it, open the exercise and click Submit there, or run `faultlab submit {name}`.")
+            self.fail(f"{theirs} {_(text, name=self.coursedir.assignment_id)}")
+        super().start()
+
+    def copy_files(self) -> None:
+        """The work counts once it's in the exchange, even if the student's disk has no room for their own copy."""
+        try:
+            super().copy_files()
+        except OSError as error:
+            secret = Path(self.inbound_path, self.assignment_filename, submission_files.SECRET)  # written last
+            is_delivered = secret.is_file() and secret.stat().st_size > 0
+            if not is_delivered or error.errno not in (errno.ENOSPC, errno.EDQUOT):
+                raise
+            self.has_receipt = False
 
     def set_timestamp(self) -> None:
         """In UTC, whatever zone is configured: names such as MSK or EDT mean nothing on another machine."""
@@ -128,10 +157,7 @@ class Collect(ExchangeCollect):
     _times: Mapping[str, datetime.datetime] = MappingProxyType({})
 
     def start(self) -> None:
-        # A top-level import of `workflow` would be circular.
-        earlier_work = import_item("autograder.workflow.earlier_work")
-        course = import_item("autograder.workflow.course.Course")(Path(self.coursedir.root))
-        course.config = self.config
+        earlier_work, course = _workflow("earlier_work"), _course(self)
         earlier_work.restore_latest(course, self.coursedir.assignment_id)
         super().start()
         for student, reason in earlier_work.choose(course, self.coursedir.assignment_id).items():

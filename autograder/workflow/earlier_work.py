@@ -208,8 +208,10 @@ class _Finder:
         return kept[-1]
 
     def _is_blank(self, folder: Path) -> bool:
-        """Staff have to look at a submission whose notebook is missing or damaged, so that doesn't count as blank."""
+        """Staff have to look at a submission whose notebook is misplaced or damaged, so that isn't blank."""
         course, notebooks = self._course, files.notebooks(folder)
+        if all(files.is_notebook(path) and files.is_gap(path) for path in files.entries(folder)):
+            return True  # there are no files at all
         originals = {path.name: path for path in course.originals(self._assignment)}
         for path in notebooks if originals else ():
             original = originals.get(path.name) or next(iter(originals.values()))

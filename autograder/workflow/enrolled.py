@@ -4,9 +4,9 @@ A student can't read the gradebook or list the exchange's submissions. Submissio
 both `faultlab submit` and nbgrader's Submit button fill. Grades come from the feedback pages that its secrets identify.
 """
 
-import contextlib
 import datetime
 import hashlib
+import itertools
 import os
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,9 +17,9 @@ from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import score_of
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import files, versions
-from autograder.workflow import team_feedback
+from autograder.submissions.student_ids import key
+from autograder.workflow import notices, team_feedback
 from autograder.workflow.course import Course, CourseError
-from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
 
 
@@ -43,6 +43,8 @@ def rows(course: Course) -> list[dict[str, Any]]:
         # Otherwise, graded work would look ungraded.
         text = N_("Can't find the course's exchange folder, {path}. Contact your instructor.")
         raise CourseError(_(text, path=course.exchange))
+    if course.role == "student" and course.syllabus._teams:
+        notices.open_mailbox(course)
     all_rows = [_row(course, name, is_released=name in released) for name in filter(course.syllabus.uses, names)]
     return [row for row in all_rows if row["assignment"] in released or row["status"] != status.NOT_SUBMITTED]
 
@@ -50,6 +52,9 @@ def rows(course: Course) -> list[dict[str, Any]]:
 def _row(course: Course, assignment: str, is_released: bool) -> dict[str, Any]:
     parts = list(_ungraded_parts(course, assignment)) if is_released else []
     sent = submissions(course, assignment)
+    notice = current_notice(course, assignment)
+    latest = notice.latest if notice else None
+    own_time = sent[-1].time if sent else ""
     row = {
         "assignment": assignment,
         "student_id": course.user,
@@ -58,23 +63,54 @@ def _row(course: Course, assignment: str, is_released: bool) -> dict[str, Any]:
         "duedate": course.syllabus.due(assignment),
         "max_score": sum(part.points for part in parts),
         "late_submission_penalty": 0.0,
-        "status": status.NOT_GRADED if sent else status.NOT_SUBMITTED,
-        "timestamp": sent[-1].time if sent else "",
+        "status": status.NOT_GRADED if sent or latest else status.NOT_SUBMITTED,
+        "timestamp": latest.time if latest else own_time,
         **dict.fromkeys(["first_name", "last_name", "email"], ""),
         **dict.fromkeys(["raw_score", "score", "extension", "late", "late_span"]),
     }
-    own = _own_grade(course, assignment, sent)
     team = _team_grade(course, assignment, sent) if is_released and course.syllabus.has_teams(assignment) else {}
+    if notice and notice.counted:
+        for grade in itertools.chain(_own_grades(course, assignment, sent), [team]):
+            if grade and grade.get("timestamp") == notice.counted.time:
+                return row | grade | _grade(grade["feedback"], is_outdated=False)
     # Use the grade for the more recent work. If neither has a timestamp, the student's own wins.
-    return row | max(own, team, key=lambda grade: grade.get("timestamp") or datetime.datetime.min)
+    own = next(_own_grades(course, assignment, sent), {})
+    grade = max(own, team, key=lambda grade: (bool(grade), grade.get("timestamp") or datetime.datetime.min))
+    return row | grade | (_grade(grade["feedback"], is_outdated=True) if grade and latest else {})
 
 
-def _own_grade(course: Course, assignment: str, sent: list[versions.Version]) -> dict[str, Any]:
+def current_notice(course: Course, assignment: str) -> notices.Notice | None:
+    """Return what staff have said about an assignment, without anything that a submission since has outdated."""
+    notice, sent = notices.read(course, assignment), submissions(course, assignment)
+    if notice and notice.latest and sent and sent[-1].time > notice.latest.arrived:
+        return notices.Notice(notice.members, latest=None, counted=None)
+    return notice
+
+
+def teammates_work(course: Course, assignment: str) -> str:
+    """If a teammate made the team's latest submission, which submitting would replace, say who and when."""
+    notice = current_notice(course, assignment) if course.role == "student" else None
+    if not (notice and notice.latest) or key(notice.latest.author) == key(course.user):
+        return ""
+    when = course.syllabus.local(notice.latest.time) if notice.latest.time else "–"
+    return _("Your team's latest submission is from {student} ({when}).", student=notice.latest.author, when=when)
+
+
+def status_lines(course: Course, assignment: str) -> list[str]:
+    """Say who's on the team, what they've submitted, and why the latest submission doesn't count, as far as applies."""
+    if not (notice := current_notice(course, assignment)):
+        return []
+    team = _("Your team: {names}.", names=", ".join(notice.members)) if len(notice.members) > 1 else ""
+    passed_over = notice.history.explain(course.syllabus) if notice.history else ""
+    return list(filter(None, [team, passed_over or teammates_work(course, assignment)]))
+
+
+def _own_grades(course: Course, assignment: str, sent: list[versions.Version]) -> Iterator[dict[str, Any]]:
+    """Yield the grade of each submission that has one, newest first."""
     for version in reversed(sent):
         if pages := _fetch_pages(course, assignment, version):
             is_outdated = not versions.same_work(version.path, sent[-1:])
-            return {"timestamp": version.time} | _grade(pages, is_outdated)
-    return {}
+            yield {"timestamp": version.time} | _grade(pages, is_outdated)
 
 
 def _team_grade(course: Course, assignment: str, sent: list[versions.Version]) -> dict[str, Any]:
@@ -105,7 +141,6 @@ def _fetch_pages(course: Course, assignment: str, version: versions.Version) -> 
         secret = (version.path / files.SECRET).read_bytes()
     except OSError:
         return []
-    work_folder = course.work / assignment
     # A renamed notebook is graded under its released name.
     expected = files.notebooks(course.exchange / "outbound" / assignment)
     pages = []
@@ -113,17 +148,9 @@ def _fetch_pages(course: Course, assignment: str, version: versions.Version) -> 
         # This is `nbgrader.utils.notebook_hash`, which takes seconds to import.
         digest = hashlib.md5(secret + os.fsencode(name), usedforsecurity=False).hexdigest()
         page = course.exchange / "feedback" / f"{digest}.html"
-        local_copy = work_folder / "feedback" / version.path.name.rpartition("+")[2] / f"{name}.html"
-        if not os.access(page, os.R_OK):
-            continue
-        # Use the page in the exchange if copying fails, or if it would make an unfetched assignment look fetched.
-        with contextlib.suppress(OSError):
-            if work_folder.is_dir():
-                if not local_copy.is_file() or local_copy.read_bytes() != page.read_bytes():
-                    local_copy.parent.mkdir(parents=True, exist_ok=True)
-                    atomic_write(local_copy, page.read_bytes())
-                page = local_copy
-        pages.append(page)
+        if os.access(page, os.R_OK):
+            time = version.path.name.rpartition("+")[2]
+            pages.append(team_feedback.local_copy(course, assignment, page, f"{time}/{name}.html"))
     return pages
 
 
@@ -134,9 +161,10 @@ def feedback_lines(course: Course, assignment: str) -> list[str]:
         course.released(assignment)  # raises if the assignment is unknown
     if row is None or row["status"] == status.NOT_SUBMITTED:
         return [_("You haven't submitted {name} yet.", name=assignment)]
+    lines = status_lines(course, assignment)
     if not row["feedback"]:
-        return [_("Your instructor hasn't released feedback for {name} yet.", name=assignment)]
-    return [f"{assignment}: {score_of(row)}", *map(course.shown, row["feedback"])]
+        return [_("Your instructor hasn't released feedback for {name} yet.", name=assignment), *lines]
+    return [f"{assignment}: {score_of(row)}", *lines, *map(course.shown, row["feedback"])]
 
 
 def late_warning(course: Course, assignment: str) -> str | None:

@@ -138,7 +138,15 @@ def submit(
         releasing.release(course, assignment)
     else:
         _check_exchange(course, assignment)
-    run_step(course, course.api.exchange.Submit, assignment, student, notebook_texts=as_clicked or {})
+    step = run_step(
+        course, course.api.exchange.Submit, assignment, student, notebook_texts=as_clicked or {}, can_ask=True
+    )
+    if not step.has_receipt:
+        text = N_(
+            "Your work was submitted, but the disk had no room for your receipt. To get feedback, submit again when "
+            "there's room."
+        )
+        findings.append(_(text))
     return findings
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import versions
-from autograder.workflow import locking, sources
+from autograder.workflow import locking, notices, sources
 from autograder.workflow.course import Course, CourseError, _as_course_error, run_step
 from faultlab.authoring import assignments
 from faultlab.i18n import LANGUAGES, N_, _, default_language
@@ -52,7 +52,7 @@ def release_due(course: Course) -> list[str]:
     Each date triggers one release, so running this every minute neither undoes an unrelease nor publishes later edits.
     If a release fails, the others still happen, and then a CourseError is raised.
 
-    Since it runs every minute, it also records when work arrives."""
+    Since it runs every minute, it also records when work arrives, and tells teams what they've submitted."""
     course.require_staff()
     for name in sources.names(course):  # first, because a typo in course.toml stops the rest
         versions.record_arrivals(course.config, name)
@@ -71,6 +71,7 @@ def release_due(course: Course) -> list[str]:
             released.append(name)
         except CourseError as error:
             problems.append(_("Couldn't release {name}: {why}", name=name, why=error))
+    notices.publish(course)
     if problems:
         raise CourseError(" ".join(problems))
     return released

@@ -12,7 +12,7 @@ from typing import Any
 
 from autograder.grades import enrollment, score_log
 from autograder.submissions import files, swapping
-from autograder.workflow import grading_state, team_feedback
+from autograder.workflow import team_feedback
 from autograder.workflow.course import Course, _reading
 from faultlab.atomic import atomic_write
 
@@ -87,7 +87,6 @@ def withdraw(course: Course, assignment: str, student: str) -> None:
     if feedback.is_dir():
         team_feedback.unpublish(course, assignment, student, feedback)
         feedback.rename(swapping._free_place(feedback, replaced / "feedback"))
-    grading_state.outdated_marker(course, assignment, student).unlink(missing_ok=True)
     with course.api.gradebook as gradebook:
         try:
             submission = gradebook.find_submission(assignment, student)
@@ -132,7 +131,6 @@ def restore(course: Course, assignment: str, students: Iterable[str]) -> list[st
                         if is_shared and (is_current or name not in cells):
                             cells[name] = cell | {"extra": cells.get(name, {}).get("extra")}  # extra credit is personal
                 if _fill_in(course, gradebook, notebook, cells):
-                    grading_state.outdate_feedback(course, assignment, student)
                     changed.add(student)
         saved.write(is_pending=False)
     return sorted(changed)

@@ -99,6 +99,27 @@ def test_an_extension_makes_the_later_work_count_once_it_is_graded(school, send)
     assert (school.scores()["ann"], statuses(school)) == ("5.0", {"ann": "graded"})
 
 
+def test_a_corrected_time_belongs_to_the_latest_import(school):
+    plan()
+    school.roster(CLASS)
+    upload(school, "ann", school.work("draft"), 8)
+    upload(school, "ann", school.work("final"), 11)
+    collect(school)
+    Path("times.csv").write_text(f"student,submitted\nann,{on(12)} +0000\n")
+    school("import", "--times", "times.csv", "--assignment", "counter", "--student", "ann")
+    assert "(ann, 2026-01-08 10:00 UTC) counts, because the latest one (ann, 2026-01-12" in collect(school)
+
+
+def test_an_import_keeps_the_upload_of_a_dropped_member_for_their_team(school):
+    plan(teams=True)
+    school.roster(CLASS)
+    school("drop", "ann", "cy")
+    upload(school, "ann", school.work("ours"), 8)
+    assert "Skipped dropped students: cy" in upload(school, "cy", school.work("alone"), 8)
+    collect(school)
+    assert school.labels() == {"ann": "ours", "bob": "ours"}
+
+
 def test_staff_can_correct_the_earlier_work(school):
     plan(teams=True)
     school.roster(CLASS)

@@ -43,7 +43,7 @@ def test_a_moodle_group_download_reaches_every_member_and_keeps_earlier_work(sch
     assert (school.labels(), school.labels("replaced")) == ({"ann": "ours", "bob": "ours"}, {"bob": "own"})
     assert enrollment.teams(Path("grading").absolute(), "counter") == [["ann", "bob"]]
     school.roster("username,team\nann,X\nbob,Y\ncy,R_&D: 1\n")
-    assert "0 new, 0 replaced, 2 unchanged" in school("import", download)
+    assert "0 new, 0 replaced, 1 unchanged" in school("import", download)
 
 
 def test_canvas_says_when_a_team_is_taken_for_one_student(school):

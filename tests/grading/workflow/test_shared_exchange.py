@@ -16,7 +16,7 @@ from autograder.grades import score_summary, status
 from autograder.grades.enrollment import Enrollment
 from autograder.nbgrader_ext import publishing
 from autograder.workflow import enrolled, grading_state, learner, releasing
-from autograder.workflow.course import Course, run_step
+from autograder.workflow.course import Course, CourseError, run_step
 from faultlab.workspace import material
 
 PAST, FUTURE = "2020-01-01 00:00 +00:00", "2999-01-01 00:00 +00:00"
@@ -271,6 +271,60 @@ def test_a_team_member_sees_the_teams_grade(school):
     assert (school.row()["status"], school.row()["score"]) == (status.PENDING, 5)
     learner.submit(school.student, "counter")
     assert school.row()["status"] == status.OUTDATED
+
+
+def teammate_submits(school, student, notebook):
+    time = f"{publishing.now():%F %T.%f} UTC"
+    folder = school.exchange / "inbound" / f"{student}+counter+{time}+random"
+    school.tiny.write(folder / "counter.ipynb", notebook)
+    (folder / "timestamp.txt").write_text(time)
+    (folder / "submission_secret.txt").write_text(f"{student} {time}")
+    releasing.release_due(school.staff)
+
+
+@pytest.mark.parametrize("has_logged_in", [False, True])
+def test_a_member_who_never_submitted_sees_the_teams_work_and_is_asked_before_replacing_it(school, has_logged_in):
+    school.plan(release=PAST, teams=True)
+    releasing.release_due(school.staff)
+    Enrollment(roster_teams={"ann": "red", "bob": "red", "cy": "blue", "di": "blue"}).write(school.staff.grading)
+    school.monkeypatch.setenv("JUPYTERHUB_USER", "ann")
+    if has_logged_in:
+        assert school.row()["status"] == status.NOT_SUBMITTED
+    teammate_submits(school, "bob", school.tiny.filled())
+    teammate_submits(school, "cy", school.tiny.filled(school.tiny.WRONG))
+    if has_logged_in:
+        assert school.row()["status"] == status.NOT_GRADED
+    assert "Can't deliver" not in school.run(school.tiny.root, "grade", "counter", "--jobs", "1").output
+    school.row()
+    releasing.release_due(school.staff)
+    assert (school.row()["status"], school.row()["score"]) == (status.PENDING, 5)
+    team, latest = enrolled.status_lines(school.student, "counter")
+    assert team == "Your team: ann, bob." and "is from bob" in latest
+    assert school.listed(cached=True) == [] and enrolled.assignments(school.student) == ["counter"]
+
+    learner.fetch(school.student, "counter")
+    with pytest.raises(CourseError, match="is from bob"):
+        school.press(school.student, "Submit")
+    assert "Replace it with yours?" in school.run(school.home, "submit", "counter").output
+    assert not enrolled.submissions(school.student, "counter")
+    school.run(school.home, "submit", "counter", "--anyway")
+    assert not enrolled.teammates_work(school.student, "counter")
+    school.run(school.tiny.root, "grade", "counter", "--jobs", "1")
+    assert (school.row()["status"], school.row()["score"]) == (status.PENDING, 5)
+    assert "has no answers" in "".join(enrolled.feedback_lines(school.student, "counter"))
+    teammate_submits(school, "bob", school.tiny.filled(school.tiny.WRONG))
+    assert school.row()["status"] == status.OUTDATED
+
+
+def test_a_student_keeps_their_grade_after_submitting_a_blank_notebook(school):
+    releasing.release_now(school.staff, "counter")
+    school.monkeypatch.setenv("JUPYTERHUB_USER", "ann")
+    for notebook in (school.tiny.filled(), school.tiny.assignment()):
+        school.tiny.write(school.home / "work/counter/counter.ipynb", notebook)
+        learner.submit(school.student, "counter")
+    assert "Can't deliver" not in school.run(school.tiny.root, "grade", "counter", "--jobs", "1").output
+    assert (school.row()["status"], school.row()["score"]) == (status.PENDING, 5)
+    assert "has no answers" in enrolled.status_lines(school.student, "counter")[0]
 
 
 def test_unchanged_work_submitted_after_the_deadline_is_on_time(school):

@@ -43,7 +43,7 @@ export async function attach(panel) {
 }
 
 class Exercise {
-  // The `starters`, and the `grade` or a class's `receipt` and `feedback`. See `describe` in `lab/results.py`.
+  // The `starters`, and the `grade` or a class's `receipt`, `feedback`, and `notices`. See `lab/results.py`.
   recorded = {};
   // The running job's `phase` and `results`, and the last job's final event.
   job = null;
@@ -238,7 +238,7 @@ class Exercise {
     const answer = () => this.written.find((written) => written.cell === cell);
     const isReady = () => config.role !== "solo" || answer().isGraded;
     this.draw();
-    if (answer().isBlank) return this.cells.edit(cell);
+    if (answer().isBlank || answer().mark) return this.cells.edit(cell);
     this.sidebar.show();
     if (!isReady()) await this.start();
     return isReady() && !this.job && this.sidebar.list.showRubric(answer().id);
@@ -329,7 +329,8 @@ class Exercise {
 
   async #load() {
     const recorded = await this.grader.load();
-    const isNewGrade = recorded.grade?.time !== this.recorded.grade?.time;
+    const gradeIn = ({ grade, feedback }) => JSON.stringify([grade?.time, feedback?.marks]);
+    const isNewGrade = gradeIn(recorded) !== gradeIn(this.recorded);
     this.recorded = recorded;
     if (this.isOtherCopy) this.recorded = { isOtherCopy: recorded.isOtherCopy, hasSolution: recorded.hasSolution };
     this.bestScore = Math.max(this.bestScore, recorded.grade?.score ?? 0);
@@ -348,7 +349,31 @@ class Exercise {
     }
     this.cells.clearErrors();
     if (this.isOtherCopy) await this.#adoptCopy();
-    else await this.#trackJob((onEvent) => this.grader.run(onEvent, this.#currentChecks.map(({ id }) => id)));
+    else await this.#trackJob((onEvent) => this.#run(onEvent));
+  }
+
+  async #run(onEvent) {
+    if (this.isClass && !(await this.#mayReplaceTeamsWork())) return {};
+    return this.grader.run(onEvent, this.#currentChecks.map(({ id }) => id));
+  }
+
+  async #mayReplaceTeamsWork() {
+    const { Dialog, showDialog } = jupyter;
+    await this.#load();  // a teammate may have submitted since the last refresh
+    const { say, recorded: { teammatesWork } } = this;
+    if (!teammatesWork) return true;
+    const buttons = [Dialog.cancelButton({ label: say("cancel") }), Dialog.warnButton({ label: say("replace") })];
+    const body = `${teammatesWork} ${say("replaceTitle")}`;
+    return (await showDialog({ title: say("submit"), body, buttons, defaultButton: 0 })).button.accept;
+  }
+
+  // Refreshing fetches a page that was released while the exercise was open. An open tab still has the old one.
+  async openFeedback(index) {
+    await this.refresh();
+    const page = this.recorded.feedback?.pages[index];
+    if (!page) return;
+    const { context } = await openFile(page);
+    if (context.isReady) await context.revert();
   }
 
   async #trackJob(run) {

@@ -69,6 +69,15 @@ function evaluateWritten(answer, graded, assessed, isChanged) {
   return { ...answer, isBlank, isScored, score };
 }
 
+// In a class, the instructor's `mark` is the score. It's also the result, until the learner runs the check again.
+function withMark(item, mark, hasRunSince) {
+  if (!mark) return item;
+  const marked = { ...item, mark, score: mark.score };
+  if (hasRunSince || !item.points) return marked;
+  if (mark.score >= item.points) return { ...marked, status: "right", hasFailed: false, crash: null };
+  return isRight(item) ? { ...marked, status: undefined } : marked;
+}
+
 function taskState({ cells, checks, written, ownAnswers, steps }, starters) {
   if (checks.some(({ isRunning }) => isRunning)) return "checking";
   if (steps.some(isFailing)) return "failing";
@@ -85,15 +94,23 @@ function taskState({ cells, checks, written, ownAnswers, steps }, starters) {
 }
 
 // `ranSince` has the cells that ran after the grade. `assessed` has the self-assessments stored in the notebook.
-export function evaluate(tasks, { grade, starters }, ranSince, assessed, goals) {
+export function evaluate(tasks, { grade, feedback, starters }, ranSince, assessed, goals) {
   const sources = grade?.sources ?? [];
   const hasChanged = grade ? changeDetector(sources) : () => false;
   const graded = ({ id }) => grade?.results[id];
+  const markOf = ({ id }) => feedback?.marks[id];
   const hasSteps = tasks.some(({ cells }) => cells.some(stepTitle));
   return tasks.map((task) => {
     const isChanged = task.answers.some(hasChanged);
-    const checks = task.checks.map((check) => evaluateCheck(check, graded(check), ranSince.has(check.cell), isChanged));
-    const written = task.written.map((item) => evaluateWritten(item, graded(item), assessed, hasChanged(item.cell)));
+    const checks = task.checks.map((check) => {
+      const hasRunSince = ranSince.has(check.cell);
+      return withMark(evaluateCheck(check, graded(check), hasRunSince, isChanged), markOf(check), hasRunSince);
+    });
+    const written = task.written.map((item) => {
+      const mark = markOf(item);
+      const answer = evaluateWritten(item, graded(item), assessed, hasChanged(item.cell));
+      return mark ? { ...answer, mark, score: mark.score, isScored: !mark.waits } : answer;
+    });
     const totals = { score: sum([...checks, ...written], "score"), points: sum([...checks, ...written], "points") };
     const isStale = isChanged && checks.some(({ isGraded }) => isGraded);
     const hasNewerError = isStale && task.ownAnswers.flatMap(errorsIn).length > 0;
@@ -103,7 +120,9 @@ export function evaluate(tasks, { grade, starters }, ranSince, assessed, goals) 
     const isExtension = hasSteps && task.isOptional && !task.ownAnswers.length;
     const passesExamples = checks.every(({ hasFailed, hidden }) => !hasFailed || hidden);
     if (state === "failing" && isExtension && !passesExamples && !wasRead(task)) state = "untouched";
+    const marks = [...checks, ...written].map(({ mark }) => mark).filter(Boolean);
+    if (marks.length && totals.score > 0 && state === "untouched") state = "started";
     const learnerCells = [...task.ownAnswers, ...written.map(({ cell }) => cell)];
-    return { ...task, checks, written, learnerCells, steps, isStale, hasNewerError, state, ...totals };
+    return { ...task, checks, written, learnerCells, steps, isStale, hasNewerError, state, marks, ...totals };
   });
 }

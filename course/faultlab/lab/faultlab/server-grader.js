@@ -33,7 +33,8 @@ export class ServerGrader {
     this.#isCanceled = false;
     try {
       // This also picks up what another tab has saved, so that the grade is for what's on the screen.
-      await this.panel.context.save();
+      // If that fails, as on a full disk, only unsaved edits are a reason to stop, and the next line finds those.
+      await this.panel.context.save().catch(console.warn);
       await saveAssignment(this.name);
     } catch (error) {
       console.warn(error);

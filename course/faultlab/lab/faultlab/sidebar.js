@@ -8,7 +8,7 @@
 import { fitCallLog, instructions, pageInstructions } from "./card.js";
 import { action, actionRow, button, h, note, primary, redraw } from "./dom.js";
 import { config, hasTabs } from "./host.js";
-import { chapterSection, openChapter, openExercise, openFile, openHome } from "./navigation.js";
+import { chapterSection, openChapter, openExercise, openHome } from "./navigation.js";
 import { errorName, errorsIn, sourceOf } from "./outline.js";
 import { leftoverStub } from "./places.js";
 import { hasError, sum } from "./results.js";
@@ -272,10 +272,11 @@ export class Sidebar {
 
   #statusNotes(headline) {
     const { say, exercise } = this;
-    const { outcome, recorded: { grade, receipt, feedback } } = exercise;
+    const { outcome, recorded: { grade, receipt, feedback, notices = [] } } = exercise;
     const { isGrade } = headline;
     const isEdited = grade && exercise.differsFrom(grade.sources);
     const openOwn = () => openExercise(exercise.name, say);
+    const readFeedback = (index) => action(`feedback/${index}`, say("readFeedback"), () => exercise.openFeedback(index));
     const received = receipt && say("received", { time: say.time(receipt.time), files: receipt.files.join(", ") });
     return [
       outcome.end === "done" && isGrade && h("span.fx-spoken", {}, say("score", headline)),
@@ -284,10 +285,11 @@ export class Sidebar {
       exercise.isOtherCopy && note("warning", say("otherCopy"), action("own", say("openOwn"), openOwn)),
       receipt && note(outcome.end === "failed" ? "info" : "success", received),
       receipt && exercise.differsFrom(receipt.sources) && note("warning", say("editedSinceSubmit")),
+      notices.length > 0 && note("info", notices.join(" ")),
       !isEdited && this.#warnings(),
       this.#errorNote(),
       grade?.penalty > 0 && note("warning", say("penalty", { points: grade.penalty })),
-      (feedback?.pages ?? []).map((page) => h("p", {}, action(page, say("readFeedback"), () => openFile(page)))),
+      (feedback?.pages ?? []).map((_page, index) => h("p", {}, readFeedback(index))),
       exercise.isClass && h("p", {}, action("run", say("runChecks"), () => exercise.runChecks(exercise.checks))),
       isEdited && isGrade ? note("info", say("editedSinceGrade")) : this.#leftoverNote() || this.#nextStep(headline),
     ];
@@ -331,7 +333,8 @@ export class Sidebar {
 
   #nextStep({ score, points, isGrade }) {
     const { say, exercise } = this;
-    const { tasks, written, recorded: { fullCredit } } = exercise;
+    const { tasks, written, recorded: { feedback, fullCredit } } = exercise;
+    if (feedback) return null;  // praise for the example cases could contradict the instructor's grade
     const unfinished = tasks.filter((task) => !isDone(task) && !task.isOptional);
     const home = hasTabs && config.role !== "site" && action("home", say("backHome"), () => openHome(say.language));
     const successNote = (label) => note("success", say(label), this.#ungradedPageButton(), isGrade && home);

@@ -12,7 +12,7 @@ import { currentStep, isDone, isExplored, isRight, ruleNumbers } from "./steps.j
 const UNSCORED = [[undefined, "notRun"], ["not attempted", "notAttempted"], ["not checked here", "notHere"]];
 
 const plainIcon = (text) => h("span.fx-sign", { "aria-hidden": "true" }, text);
-const needsScore = ({ isBlank, isScored }) => !isBlank && !isScored;
+const needsScore = ({ isBlank, isScored, mark }) => !isBlank && !isScored && !mark;
 const allStubs = (tasks) => stubsIn(tasks.flatMap(({ ownAnswers }) => ownAnswers));
 
 // One Python error or one message can fail many checks. Crashes come first, and failures that follow from others last.
@@ -99,7 +99,7 @@ export class TaskList {
   #redrawInputs(task, isOpen, isEditing) {
     const { tasks, job, focus, hasLostPoints, recorded } = this.exercise;
     return [
-      task.title, task.state, task.score, task.isStale, task.hasNewerError, isOpen, this.#generation,
+      task.title, task.state, task.score, task.marks, task.isStale, task.hasNewerError, isOpen, this.#generation,
       recorded.hasSolution, task.written.length > 0 && Boolean(job),
       isEditing && task.checks.some(({ cellCard }) => cellCard),
       task.checks.some(({ crash }) => crash) ? hasLostPoints : null,
@@ -142,8 +142,9 @@ export class TaskList {
     return node;
   }
 
-  #progressLabel({ state, isStale, checks, steps }, hasResults) {
+  #progressLabel({ state, isStale, checks, steps, marks }, hasResults) {
     const { say } = this;
+    if (marks.length) return say(marks.some(({ waits }) => waits) ? "awaitingGrading" : "instructorsGrade");
     const passed = checks.filter(isRight).length;
     if (isStale && state !== "checking") return say("edited");
     if (!hasResults || checks.some(({ crash }) => crash)) return say(state);
@@ -159,7 +160,7 @@ export class TaskList {
     const summary = [
       icon(state, say),
       span(h("b", {}, title), h("small", {}, this.#progressLabel(task, hasResults))),
-      h("span.fx-points", {}, `${hasResults ? say.number(task.score) : "–"}/${say.number(task.points)}`),
+      h("span.fx-points", {}, `${hasResults || task.marks.length ? say.number(task.score) : "–"}/${say.number(task.points)}`),
     ];
     // A cell's card is repeated here only while the learner is in their code, where they can't see it.
     const withCard = (check) => ({ ...check, card: check.card ?? (isEditing && check.cellCard) });
@@ -336,15 +337,17 @@ export class TaskList {
 
   #written(answer, step) {
     const { say, exercise } = this;
-    const { id, isBlank, isScored } = answer;
-    const canScore = !isBlank && (config.role !== "solo" || answer.isGraded);
+    const { id, isBlank, isScored, mark } = answer;
+    const canScore = !isBlank && !mark && (config.role !== "solo" || answer.isGraded);
     let detail = say(isBlank ? "notWritten" : "assessNow");
     if (isScored) detail = say("selfAssessed", answer);
     const earlier = { score: answer.earlierScore, points: answer.points };
     if (!isScored && earlier.score > 0) detail = `${say("editedSinceScore", earlier)} ${detail}`;
+    if (mark) detail = mark.waits ? say("awaitingGrading") : say("score", answer);
     const state = isScored ? "done" : "untouched";
     const summary = [icon(state, say), span(step?.title ?? say("written"), !exercise.job && h("small", {}, detail))];
-    const onclick = () => (step && isBlank ? exercise.focus.open(step) : exercise.assess(answer.cell));
+    const open = () => (step ? exercise.focus.open(step) : exercise.cells.edit(answer.cell));
+    const onclick = () => (mark || (step && isBlank) ? open() : exercise.assess(answer.cell));
     if (!canScore) return button("fx-row.fx-step", { "data-key": id, onclick }, summary);
     return this.#fold(id, !isScored, summary, () => {
       if (!this.#forms.has(id)) this.#forms.set(id, assessmentForm(exercise, answer));
