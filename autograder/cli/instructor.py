@@ -174,8 +174,8 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
     course = _lock(Course())
     sources.register(course, assignment)
     _convert_times(course, assignment)
-    if due is not None and (note := deadlines.set_due(course, assignment, due)):
-        echo(note, err=True)
+    if due is not None:
+        deadlines.set_due(course, assignment, due)
     if extension is not None:
         student_ids = [grading_state.student_id(course, student) for student in students]
         for student in student_ids:

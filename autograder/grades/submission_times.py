@@ -1,7 +1,7 @@
 """Hand-written `timestamp.txt` files, read in the course's time zone.
 
 The file is rewritten in UTC, so changing `timezone` later can't move a submission. If the same text has already been
-graded, its meaning stays the same.
+graded, its meaning stays the same. Otherwise, a file that's ambiguous is set aside, so the work has no time.
 """
 
 import contextlib
@@ -13,9 +13,10 @@ from pathlib import Path
 from autograder.grades import syllabus_file, timezones
 from autograder.submissions import time_text, timestamps
 from autograder.submissions.files import TIMESTAMP
+from autograder.submissions.time_text import TimeError
 from faultlab.atomic import atomic_write
+from faultlab.i18n import _
 
-_IN_UTC = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d{6})? UTC")
 # nbgrader's exchange writes the abbreviation of its own `timezone` setting, and means it literally.
 _FROM_NBGRADER = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} \S+")
 
@@ -34,30 +35,36 @@ def calendar_zone(root: Path) -> datetime.tzinfo:
         return datetime.UTC
 
 
-def read(text: str, root: Path) -> tuple[datetime.datetime, str] | None:
-    """Return the time in UTC and a note for staff, if any. None if `text` is empty, invalid, or in our UTC format."""
-    if not text or _IN_UTC.fullmatch(text):
-        return None
-    if _FROM_NBGRADER.fullmatch(text):
-        with contextlib.suppress(ValueError, OverflowError):
-            return timestamps.time_in(text), ""
-    try:
-        reading = timezones.read(text, course_zone(root))
-        # Of two possible instants, the earlier one favors the student.
-        return reading.times[0], timezones.note(text, reading.times[0], reading)
-    except ValueError, OverflowError:
-        return None
+def read(text: str, root: Path) -> datetime.datetime:
+    """Return a timestamp file's time in UTC. Raises TimeError."""
+    time = None
+    if _FROM_NBGRADER.fullmatch(text) or timestamps.IN_UTC.fullmatch(text):
+        with contextlib.suppress(ValueError):
+            time = timestamps.time_in(text)
+    time = time or timezones.read(text, course_zone(root))
+    timezones.require_past(time, text)
+    return time
 
 
 def convert(root: Path, folders: Iterable[Path]) -> list[str]:
-    """Rewrite the timestamps of these folders in `grading/submitted/` in UTC. Return the notes for staff."""
+    """Rewrite the timestamps of these folders in `grading/submitted/` in UTC. Return why any has been set aside."""
     notes = []
     for folder in folders:
         # Grading reports a folder that can't be read or written.
         with contextlib.suppress(OSError):
-            if note := _convert(root, folder):
-                notes.append(f"{folder.parent.name}: {note}")
+            _convert(root, folder)
+            if timestamps.unreadable(folder).is_file() and not (folder / TIMESTAMP).exists():
+                notes.append(_why_set_aside(root, timestamps.unreadable(folder)))
     return notes
+
+
+def _why_set_aside(root: Path, path: Path) -> str:
+    advice = _("The work has no submission time until you correct this file and rename it to timestamp.txt.")
+    try:
+        read(time_text.read_file(path), root)
+    except TimeError as error:
+        return f"{path}: {error} {advice}"
+    return f"{path}: {advice}"  # the course has a time zone now, or that time has come
 
 
 def _read_like_nbgrader(path: Path) -> datetime.datetime | None:
@@ -70,22 +77,25 @@ def _read_like_nbgrader(path: Path) -> datetime.datetime | None:
         return None
 
 
-def _convert(root: Path, folder: Path) -> str:
+def _convert(root: Path, folder: Path) -> None:
     path = folder / TIMESTAMP
     text = time_text.read_file(path) if path.is_file() else ""
-    reading = read(text, root)
-    if reading is None:
-        return ""
-    time, note = reading
+    if not text or timestamps.AS_SUBMITTED.fullmatch(text):  # the exchange has checked its own times
+        return
     graded_path = root / "grading" / "autograded" / folder.parent.name / folder.name / TIMESTAMP
-    nbgrader_time = _read_like_nbgrader(path)
-    is_graded = nbgrader_time is not None and time_text.read_file(graded_path) == text
-    if nbgrader_time and is_graded:
-        time, note = nbgrader_time, ""  # keep the time that the existing grade was based on
+    is_graded = time_text.read_file(graded_path) == text
+    if is_graded and timestamps.IN_UTC.fullmatch(text):
+        return
+    nbgrader_time = None if timestamps.IN_UTC.fullmatch(text) else _read_like_nbgrader(path)
+    try:
+        # Keep the time that an existing grade was based on.
+        time = nbgrader_time if is_graded and nbgrader_time else read(text, root)
+    except TimeError:
+        path.replace(timestamps.unreadable(folder))
+        return
     # Collecting compares nbgrader's own files with the exchange, so don't rewrite one that it already reads correctly.
-    if time == nbgrader_time and (_FROM_NBGRADER.fullmatch(text) or course_zone(root) is None):
-        return note
+    if text == f"{time} UTC" or (time == nbgrader_time and _FROM_NBGRADER.fullmatch(text)):
+        return
     atomic_write(path, f"{time} UTC")
     if is_graded:
         atomic_write(graded_path, f"{time} UTC")
-    return note

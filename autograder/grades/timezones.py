@@ -1,7 +1,8 @@
 """Time zones and times as people write them.
 
 To a person, "EST" means the time in New York. To the IANA database, it means UTC-5 all year, which is an hour off in
-summer. So an abbreviation is read as its region if it has one main region, with a warning.
+summer. So the `timezone` setting takes a few abbreviations for their regions, and a written time takes only the one
+that the course's zone has at that moment.
 """
 
 import contextlib
@@ -10,10 +11,10 @@ import difflib
 import functools
 import re
 import zoneinfo
-from typing import NamedTuple
 
 from autograder.grades import calendar
 from autograder.submissions import time_text
+from autograder.submissions.time_text import TimeError
 from faultlab.i18n import N_, _
 
 _ABBREVIATIONS = {
@@ -41,8 +42,12 @@ _AMBIGUOUS = {
     "AEST": "Australia/Sydney",
 }
 _FIXED = re.compile(r"MST|GMT|ETC/GMT|ETC/GMT[+-][1-9]\d?")  # valid zones without daylight saving time
-_MONTH_OR_DAY_FIRST = re.compile(r"(\d\d?)[/-](\d\d?)[/-]\d\d")  # 05/12/2030
-_ZONE_AT_END = re.compile(r"\s([A-Za-z]+/[\w/+-]+)$")  # "2030-12-05 23:59 Europe/Berlin"
+_CLOCK_SKEW = datetime.timedelta(minutes=5)  # between an LMS and this computer
+
+NO_ZONE = N_("{text!r} has no time zone. Add its UTC offset, such as -0500, or set timezone in course.toml.")
+UNCLEAR_ZONE = N_("The time zone in {text!r} is unknown or ambiguous. Write its UTC offset instead, such as -0500.")
+CLOCK_CHANGE = N_('A clock change skips or repeats this time. Add the UTC offset, as in "{time}".')
+FUTURE = N_("The submission time {text!r} is in the future. Check its date and time zone.")
 
 
 def find(name: str) -> datetime.tzinfo | None:
@@ -85,68 +90,38 @@ def warnings(name: str) -> list[str]:
     return []
 
 
-class Reading(NamedTuple):
-    """A written time in naive UTC: one instant, or two if a clock change skips or repeats it."""
-
-    times: list[datetime.datetime]
-    zone: datetime.tzinfo = datetime.UTC
-    is_guess: bool = False  # the abbreviation may be an hour off, or the day and month could be swapped
-    is_assumed_utc: bool = False  # neither the text nor the course has a zone
-
-
-def read(text: str, course_zone: datetime.tzinfo | None) -> Reading:
-    """Read a time that a person wrote. Raises ValueError or OverflowError if it's invalid or its zone is unknown."""
-    reading = _read(text, course_zone)
-    if date := _MONTH_OR_DAY_FIRST.match(text):
-        first, second = map(int, date.groups())
-        if first != second and max(first, second) <= 12:  # either one could be the month
-            return reading._replace(is_guess=True)
-    return reading
+def read(text: str, course_zone: datetime.tzinfo | None) -> datetime.datetime:
+    """Read a time that a person or an LMS wrote, as naive UTC. Raises TimeError unless it has exactly one meaning."""
+    earliest, *others = instants(text, course_zone)
+    if others:
+        wall = time_text.parse(text).wall
+        raise TimeError(CLOCK_CHANGE, text, time=f"{wall.replace(tzinfo=datetime.timezone(wall - others[0])):%F %R %z}")
+    return earliest
 
 
-def _read(text: str, course_zone: datetime.tzinfo | None) -> Reading:
-    if match := _ZONE_AT_END.search(text):
-        zone = find(match[1])
-        if zone is None:
-            raise ValueError(text)
-        return Reading(calendar.instants(time_text.parse(text[: match.start()]).wall, zone), zone)
-    wall, name, offset_s = time_text.parse(text)
-    if offset_s is not None:
-        # Programs write GMT for UTC, so it's taken literally, but a person in London may mean summer time.
-        zone = course_zone or datetime.UTC
-        is_local_gmt = name == "GMT" and _has_abbreviation(zone, name, wall.year)
-        is_guess = is_local_gmt and wall.replace(tzinfo=zone).tzname() != name
-        return Reading([wall - datetime.timedelta(seconds=offset_s)], zone, is_guess=is_guess)
-    if name:
-        return _read_abbreviated(wall, name, course_zone)
-    if course_zone is None:
-        return Reading([wall], is_assumed_utc=True)
-    return Reading(calendar.instants(wall, course_zone), course_zone)
-
-
-def _read_abbreviated(wall: datetime.datetime, name: str, course_zone: datetime.tzinfo | None) -> Reading:
-    is_course_zone = course_zone is not None and _has_abbreviation(course_zone, name, wall.year)
-    zone = course_zone if is_course_zone else find(name)
-    if zone is None:
-        raise ValueError(f"unknown time zone {name}")
+def instants(text: str, course_zone: datetime.tzinfo | None) -> list[datetime.datetime]:
+    """Like `read`, but return both meanings of a time that a clock change skips or repeats."""
+    wall, name, offset = time_text.parse(text)
+    if offset is not None:
+        return [wall - offset]
+    if not name:
+        if course_zone is None:
+            raise TimeError(NO_ZONE, text)
+        return calendar.instants(wall, course_zone)
+    if "/" in name and (region := find(name)):
+        return calendar.instants(wall, region)
+    zone, name = course_zone or datetime.UTC, name.upper()
+    # Programs write GMT for UTC, but a person in London may mean summer time.
+    if name in ("Z", "UTC") or (name == "GMT" and zone.tzname(wall.replace(month=1)) != name):
+        return [wall]
     # In the hour that a clock change repeats, EDT and EST tell the two instants apart.
     folds = (wall.replace(tzinfo=zone, fold=fold) for fold in (0, 1))
-    matching = sorted({calendar.as_utc(local) for local in folds if local.tzname() == name})
-    is_guess = not matching or (not is_course_zone and name in _AMBIGUOUS)
-    return Reading(matching or calendar.instants(wall, zone), zone, is_guess)
+    if matching := {calendar.as_utc(local) for local in folds if local.tzname() == name}:
+        return sorted(matching)
+    raise TimeError(UNCLEAR_ZONE, text)
 
 
-def _has_abbreviation(zone: datetime.tzinfo, name: str, year: int) -> bool:
-    """Whether `zone` goes by this abbreviation in winter or in summer."""
-    return any(datetime.datetime(year, month, 1, tzinfo=zone).tzname() == name for month in (1, 7))
-
-
-def note(text: str, time: datetime.datetime, reading: Reading) -> str:
-    """Explain how `text` was read as `time`, or return "" if it was unambiguous."""
-    if reading.is_assumed_utc and not reading.is_guess:
-        return _("Assumed UTC for {text!r} because course.toml has no timezone.", text=text)
-    if not reading.is_guess and len(reading.times) == 1:
-        return ""
-    local = calendar.in_zone(time, reading.zone)
-    message = N_("Read {text!r} as {time} ({zone}). If that's wrong, write it as in this message, with its UTC offset.")
-    return _(message, text=text, time=f"{local:%Y-%m-%d %H:%M %z}", zone=reading.zone)
+def require_past(time: datetime.datetime, text: str) -> None:
+    """Raise TimeError if no work can have been submitted at `time` yet."""
+    if time > calendar.as_utc(datetime.datetime.now(datetime.UTC)) + _CLOCK_SKEW:
+        raise TimeError(FUTURE, text)

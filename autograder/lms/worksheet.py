@@ -5,7 +5,6 @@ Its times are to the minute, in the time zone of whoever downloaded it, which th
 Sources: mod/assign/gradingtable.php, and assign.php and langconfig.php in the language packs.
 """
 
-import datetime
 import re
 from dataclasses import dataclass
 from pathlib import Path
@@ -33,15 +32,6 @@ TITLES = {
     "graded": "lastmodifiedgrade последнееизменениеоценка",
 }
 FIELD_OF = {title: field for field, titles in TITLES.items() for title in titles.split()}
-ENGLISH_MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
-RUSSIAN_MONTHS = ("янв", "фев", "мар", "апр", "мая", "июн", "июл", "авг", "сен", "окт", "ноя", "дек")
-MONTHS = {name: month for names in (ENGLISH_MONTHS, RUSSIAN_MONTHS) for month, name in enumerate(names, start=1)}
-MONTHS["май"] = 5
-# "Tuesday, 22 December 2026, 9:30 AM", "Tuesday, December 22, 2026, 9:30 AM", or "вторник, 22 декабря 2026, 09:30".
-DATE = re.compile(
-    r"(?:[^\W\d]+,? )??(?:(?P<day>\d\d?) )?(?P<month>[^\W\d]{3,})\.?(?(day)| (?P<day_second>\d\d?)),? "
-    r"(?P<year>2\d{3})(?: г\.)?,? (?:at )?(?P<hour>\d\d?):(?P<minute>\d\d) ?(?P<half>[ap]m)?"
-)
 LATE = re.compile(r"(\d.{0,40}) late|срок выполнения закончился (.{0,40}) назад")
 EXTENSION = re.compile(r"(?:extension granted until|продлено до):? (.*)")
 UNIT_PREFIXES = {365 * 86_400: "yгл", 86_400: "dд", 3_600: "hч", 60: "mм", 1: "sс"}
@@ -111,23 +101,6 @@ def saved_path(course: Course, assignment: str) -> Path:
 
 def is_blank(cell: str) -> bool:
     return not cell.strip("-–—'")
-
-
-def wall_time(text: str) -> datetime.datetime | None:
-    """Read a time whose month is spelled out. Returns None for anything else."""
-    match = DATE.fullmatch(text.casefold())
-    if not match or match["month"][:3] not in MONTHS:
-        return None
-    hour = int(match["hour"])
-    if match["half"]:
-        if not 1 <= hour <= 12:
-            return None
-        hour = hour % 12 + (12 if match["half"] == "pm" else 0)
-    day = int(match["day"] or match["day_second"])
-    try:
-        return datetime.datetime(int(match["year"]), MONTHS[match["month"][:3]], day, hour, int(match["minute"]))
-    except ValueError:
-        return None
 
 
 def read(path: Path) -> Worksheet | None:

@@ -15,6 +15,7 @@ from faultlab.atomic import atomic_write
 
 # The format that nbgrader's exchange uses, both in timestamp files and in folder names.
 AS_SUBMITTED = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6} UTC")
+IN_UTC = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d(\.\d{6})? UTC")  # that, or the format that we store
 
 
 def settle_time(folder: Path) -> datetime.datetime | None:
@@ -45,7 +46,7 @@ def written_in(path: Path) -> str:
     """Return the time in a timestamp file, formatted for nbgrader, or "" if there's none. The file isn't changed."""
     try:
         return f"{time_in(time_text.read_file(path))} UTC"
-    except ValueError, OverflowError:
+    except ValueError:
         return ""
 
 
@@ -58,14 +59,14 @@ def time_in(text: str) -> datetime.datetime:
     """Read a stored time, which is in UTC unless it names a zone. Raises ValueError if it's invalid.
 
     For a time that a person has just written, use `grades.timezones.read`, which knows the course's zone."""
-    if AS_SUBMITTED.fullmatch(text):
-        return datetime.datetime.fromisoformat(text.removesuffix(" UTC"))  # a fast path that avoids dateutil
+    if IN_UTC.fullmatch(text):
+        return datetime.datetime.fromisoformat(text.removesuffix(" UTC"))
     from dateutil import tz
 
-    wall, zone_name, offset_s = time_text.parse(text)
-    if offset_s is not None or zone_name is None:
-        return wall - datetime.timedelta(seconds=offset_s or 0)
-    zone = tz.gettz(zone_name)
+    wall, zone_name, offset = time_text.parse(text)
+    if zone_name.upper() in ("", "Z", "UTC"):
+        return wall - (offset or datetime.timedelta())
+    zone = tz.gettz(zone_name if "/" in zone_name else zone_name.upper())
     if zone is None:
         raise ValueError(f"unknown time zone {zone_name}")
     return wall.replace(tzinfo=zone).astimezone(datetime.UTC).replace(tzinfo=None)

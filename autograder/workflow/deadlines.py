@@ -22,6 +22,7 @@ from autograder.grades.text import Row, aligned
 from autograder.nbgrader_ext.penalties import update_penalty
 from autograder.submissions import files, provenance, timestamps, versions
 from autograder.submissions.student_ids import Spellings
+from autograder.submissions.time_text import TimeError
 from autograder.workflow import enrolled, grading_state, regrouping
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
@@ -30,7 +31,6 @@ from faultlab.i18n import N_, _
 UNITS = {"w": "weeks", "d": "days", "h": "hours", "m": "minutes"}
 PART = re.compile(r"\s*(\d{1,4})\s*([wdhm])\s*")  # one count and its unit, such as the "12h" in "1d 12h"
 # A date alone could mean the start or the end of that day, and 03/04 could be in March or April.
-DATE_AND_TIME = re.compile(r"(\d{4}-\d\d-\d\d|\d\d?\.\d\d?\.\d{4})[ T]\d\d?:\d\d")
 
 
 def apply_syllabus(course: Course, assignment: str) -> None:
@@ -144,27 +144,18 @@ def duration_in(text: str) -> datetime.timedelta:
     return sum(parts, datetime.timedelta())
 
 
-def set_due(course: Course, assignment: str, text: str) -> str:
-    """Set the due date. Return a note on how its time zone was read, or "" if there was no doubt."""
+def set_due(course: Course, assignment: str, text: str) -> None:
     syllabus = course.syllabus
     try:
-        if not DATE_AND_TIME.match(text):
-            raise ValueError(text)
-        reading = timezones.read(text, syllabus.timezone if syllabus._timezone_name else None)
-    except (ValueError, OverflowError) as error:
-        message = N_('Invalid due date {text!r}. Include both the date and the time, as in "2026-03-02 22:00 +0300".')
-        raise CourseError(_(message, text=text)) from error
-    due = reading.times[-1]
-    if len(reading.times) > 1:
-        message = N_('A clock change skips or repeats this time. Add the UTC offset, as in "{time}".')
-        raise CourseError(_(message, time=f"{calendar.in_zone(due, reading.zone):%Y-%m-%d %H:%M %z}"))
+        due = timezones.read(text, syllabus.timezone if syllabus._timezone_name else None)
+    except TimeError as error:
+        raise CourseError(f"--due: {error}") from error
     if (configured := syllabus.due(assignment)) and configured != due:
         message = N_("{name} is due {when} in {file}. Change the date there, or remove it to use --due.")
         raise CourseError(_(message, name=assignment, when=syllabus.local(configured), file=FILE))
     with course.api.gradebook as gradebook:
         gradebook.update_or_create_assignment(assignment, duedate=due)
     apply_syllabus(course, assignment)
-    return timezones.note(text, due, reading)
 
 
 def extend(

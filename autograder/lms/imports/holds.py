@@ -43,7 +43,7 @@ class Parcels:
     """Reads an import's parcels, and works out whose grade each one affects if it isn't imported."""
 
     def __init__(self, membership: Membership, sorter: Sorter, reader: Reader, parcels: list[Parcel]) -> None:
-        self._membership, self._sorter = membership, sorter
+        self._membership, self._sorter, self._reader = membership, sorter, reader
         self.readable: list[tuple[Parcel, list[Work]]] = []
         self.unreadable: list[tuple[Parcel, CourseError]] = []
         for parcel in parcels:
@@ -57,10 +57,11 @@ class Parcels:
             self._assignments[_folder_of(parcel)].update(work.assignment for work in works)
 
     def assignment_of(self, parcel: Parcel, default: str) -> str:
-        """Return the assignment that an unreadable parcel's name or neighbors point to, or else `default`."""
+        """Return the assignment that a refused parcel's files or its neighbors point to, or else `default`."""
         names = self._membership.course.assignments()
         paths = " ".join([parcel.where, *(file.name for file in parcel.files)]).casefold()
-        named = strays.most_common(Counter(name for name in names if name.casefold() in paths))
+        in_paths = Counter(name for name in names if name.casefold() in paths)
+        named = strays.most_common(self._reader.assignments(parcel) or in_paths)
         nearby = strays.most_common(self._assignments[_folder_of(parcel)])
         # A student can upload any file to an LMS's assignment, so the rest of the download is better evidence.
         found = (nearby or named) if parcel.from_lms else (named or nearby)

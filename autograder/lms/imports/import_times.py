@@ -28,8 +28,7 @@ class ImportTimes:
         self._scratch = scratch
         self._path = course.grading / "syllabus" / ".imported-times.json"
         self._saved = _read_json_object(self._path)
-        # The original text and the note about it, by parcel and converted time.
-        self._originals: dict[tuple[str, str], tuple[str, str]] = {}
+        self._originals: dict[tuple[str, str], str] = {}  # the text as written, by parcel and converted time
 
     def in_utc(self, parcel: Parcel) -> Parcel:
         """Return the parcel with UTC copies of its timestamp files. The instructor's own files aren't changed."""
@@ -39,11 +38,12 @@ class ImportTimes:
         if file.problem or file.packed or parcel.from_lms or file.parts[-1].lower() != TIMESTAMP:
             return file
         text = time_text.read_file(file.path)
-        reading = submission_times.read(text, self._course.root)
-        if reading is None:
-            return file
-        time, note = reading
-        self._originals[parcel.where, f"{time} UTC"] = text, note
+        try:
+            time = submission_times.read(text, self._course.root)
+        except time_text.TimeError as error:
+            return replace(file, problem=f"{file.parts[-1]}: {error}")
+        if not timestamps.IN_UTC.fullmatch(text):
+            self._originals[parcel.where, f"{time} UTC"] = text
         copy = self._scratch / f"timestamp-{time:%Y%m%d%H%M%S%f}.txt"
         copy.write_text(f"{time} UTC", encoding="utf-8")
         return replace(file, path=copy)
@@ -55,7 +55,7 @@ class ImportTimes:
             parcel, work = claims[0]
             if len(claims) > 1 or (parcel.where, work.time) not in self._originals:
                 continue
-            text, note = self._originals[parcel.where, work.time]
+            text = self._originals[parcel.where, work.time]
             folder = f"{student}/{assignment}"
             key = f"{folder} {text}"
             time = work.time
@@ -64,10 +64,8 @@ class ImportTimes:
             if time != work.time:
                 claims[0] = parcel, replace(work, time=time)
                 message = N_("Kept {text!r} as {time}, as in the first import. To change it, use --student.")
-                note = _(message, text=text, time=time)
+                students_by_note[_(message, text=text, time=time)].append(student)
             self._saved[key] = time
-            if note:
-                students_by_note[note].append(student)
         return [f"{', '.join(names)}: {note}" for note, names in students_by_note.items()]
 
     def save(self) -> None:
@@ -80,10 +78,10 @@ def _from_earlier_release(text: str, versions: list[str]) -> str:
 
     Those releases took an abbreviation literally, and read a time without a zone in the computer's own zone."""
     readings = []
-    with contextlib.suppress(ValueError, OverflowError):
+    with contextlib.suppress(ValueError):
         readings.append(timestamps.time_in(text))
         parts = time_text.parse(text)
-        if parts.abbreviation is None and parts.offset_s is None:
+        if not parts.zone and parts.offset is None:
             readings.append(calendar.as_utc(parts.wall))
     recorded = {version.partition(" ")[2] for version in versions}
     return next((f"{time} UTC" for time in readings if f"{time} UTC" in recorded), "")

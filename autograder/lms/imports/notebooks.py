@@ -7,7 +7,7 @@
    been written by the student, and modification times only show when the files were copied.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -42,6 +42,10 @@ class Reader:
 
     def answers(self, file: File) -> bool:
         return self._original(file) is not None
+
+    def assignments(self, parcel: Parcel) -> Counter[str]:
+        """Count the parcel's readable notebooks for each assignment, even if its other files have problems."""
+        return Counter(original.parent.name for file in parcel.files if (original := self._original(file)))
 
     def works(self, parcel: Parcel) -> list[Work]:
         """Return a `Work` for each assignment in the parcel. Raises CourseError if there's none."""
@@ -131,7 +135,7 @@ class Reader:
             if name.lower() == submission_files.TIMESTAMP:
                 work.time = "" if file.packed or parcel.from_lms else timestamps.written_in(file.path)
                 if not work.time:
-                    text = N_("Ignored timestamp.txt because it's invalid or may have been written by the student.")
+                    text = N_("Ignored timestamp.txt because the student may have written it.")
                     work.remarks.append(_(text))
             elif submission_files.NOT_HANDED_IN.isdisjoint(name.lower().split("/")):
                 if name.lower() in map(str.lower, notebooks):

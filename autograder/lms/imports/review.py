@@ -180,7 +180,8 @@ class Review:
             if self.own_time(student) or not folder.is_dir() or (arrival and arrival.is_placed):
                 continue
             receipt = self.receipts.get(student) or receipts.read(folder) or Receipt(self._now)
-            if confirmed or not receipt.is_marked_late:
+            has_invalid_time = (folder / files.TIMESTAMP).exists() or timestamps.unreadable(folder).exists()
+            if confirmed or not (receipt.is_marked_late or has_invalid_time):
                 self.receipts[student] = receipt._replace(is_on_time=True)
 
     def remember_ungranted(self) -> None:

@@ -7,7 +7,7 @@ import contextlib
 import datetime
 import re
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,13 +17,12 @@ from autograder.lms.imports.score_sheet import NAME_FIELDS, ClassList, student_c
 from autograder.lms.students.roster import NOBODY
 from autograder.lms.teams.team_columns import title_of
 from autograder.lms.worksheet import Participant, Worksheet
+from autograder.submissions.time_text import TimeError
 from autograder.workflow.course import CourseError
 from faultlab.i18n import N_, _
 
 SUBMITTED = re.compile(r"submitted(at|on)?|(submission)?(time|date)|timestamp|сдано|(время|дата)(сдачи|отправки)?")
 DUE = re.compile(r"due(date|at)?|deadline|extension|extended(to|until)|срок(сдачи)?|дедлайн|продлен(ие|одо)")
-# A lenient parser would fill in a missing year or time of day.
-COMPLETE_TIME = re.compile(r"(2\d{3}[-/]\d\d?[-/]\d\d?|\d\d?[./]\d\d?[./]2\d{3}),?[ T]\d\d?:\d\d.{0,50}")
 MINUTE_S = 60  # a worksheet has no seconds
 
 
@@ -32,21 +31,18 @@ class Dates(NamedTuple):
     due: datetime.datetime | None = None
 
 
+@contextlib.contextmanager
+def _errors_on(line: int) -> Iterator[None]:
+    with tables.errors_on(line):
+        try:
+            yield
+        except TimeError as error:
+            raise CourseError(str(error)) from error
+
+
 def instants(text: str, zone: datetime.tzinfo | None) -> list[datetime.datetime]:
     """Return what a cell can mean: nothing if it's blank, and two times if a clock change skips or repeats it."""
-    if worksheet.is_blank(text):
-        return []
-    numeric = str(worksheet.wall_time(text) or text)
-    reading = None
-    if COMPLETE_TIME.fullmatch(numeric):
-        with contextlib.suppress(ValueError, OverflowError):
-            reading = timezones.read(numeric, zone)
-    if reading is None or reading.is_guess:
-        message = N_("The time {text!r} is invalid or ambiguous. Write it like 2030-03-04 09:30 -0500.")
-        raise CourseError(_(message, text=text[:60]))
-    if reading.is_assumed_utc:
-        raise CourseError(_("{text!r} has no time zone. Set timezone in course.toml, or pass --timezone.", text=text))
-    return reading.times
+    return [] if worksheet.is_blank(text) else timezones.instants(text, zone)
 
 
 def read_csv(path: Path, students: ClassList, zone: datetime.tzinfo | None) -> dict[str, Dates]:
@@ -62,9 +58,11 @@ def read_csv(path: Path, students: ClassList, zone: datetime.tzinfo | None) -> d
                 continue
             cells = {field: tables.unquoted(row[index]) for field, index in about_student.items() if row[index]}
             full_name, first_name, last_name = (cells.pop(field, "") for field in NAME_FIELDS)
-            with tables.errors_on(line):
+            with _errors_on(line):
                 student, _by_name = students.find(cells, full_name or f"{first_name} {last_name}".strip())
                 found = Dates(_exact_time(row, submitted, zone), _exact_time(row, due, zone))
+                if found.submitted and submitted is not None:
+                    timezones.require_past(found.submitted, row[submitted])
                 if dates.setdefault(student, found) != found:
                     raise CourseError(_("{student} is listed twice with different times. Keep one.", student=student))
     return dates
@@ -86,20 +84,19 @@ def _column(header: tables.Row, title: re.Pattern[str]) -> int | None:
 
 
 def _exact_time(row: list[str], column: int | None, zone: datetime.tzinfo | None) -> datetime.datetime | None:
-    times = [] if column is None else instants(tables.unquoted(row[column]), zone)
-    if zone and len(times) > 1:
-        message = N_('A clock change skips or repeats this time. Add the UTC offset, as in "{time}".')
-        raise CourseError(_(message, time=f"{calendar.in_zone(times[0], zone):%Y-%m-%d %H:%M %z}"))
-    return times[0] if times else None
+    cell = "" if column is None else tables.unquoted(row[column])
+    return None if worksheet.is_blank(cell) else timezones.read(cell, zone)
 
 
 def read_worksheet(sheet: Worksheet, zone: datetime.tzinfo | None, due: datetime.datetime | None) -> dict[str, Dates]:
     """Return the dates by participant number. `due` is the course's due date."""
     dates = {}
     for row in sheet.participants:
-        with tables.errors_in(sheet.path), tables.errors_on(row.line):
-            own_due = max(instants(row.extension or row.cells.get("due", ""), zone), default=None)
-            times = instants(row.cells["submitted"], zone)
+        with tables.errors_in(sheet.path), _errors_on(row.line):
+            due_times = instants(row.cells.get("due", ""), zone)
+            own_due = max(instants(row.extension, zone) or due_times, default=None)
+            if times := instants(row.cells["submitted"], zone):
+                timezones.require_past(times[0], row.cells["submitted"])
         if row.lateness and row.lateness.least_s < MINUTE_S:
             times = [time + datetime.timedelta(seconds=row.lateness.least_s) for time in times]
         # In the hour that a clock change repeats, Moodle's verdict may tell the two times apart.

@@ -176,7 +176,7 @@ def test_a_gradebook_moves_to_postgresql_and_back_with_all_that_people_gave(cour
     url = postgres_url
     faultlab("grade", "counter", "-j", "1")
     by_hand(course, "bob", why=2.5)
-    faultlab("deadline", "counter", "--due", "2026-01-03 00:00", "--extend", "2h", "--student", "bob")
+    faultlab("deadline", "counter", "--due", "2026-01-03 00:00Z", "--extend", "2h", "--student", "bob")
     before = faultlab("progress")
     told = faultlab("grade", "counter", "--db", url.replace("/grades", "/none"), ok=False)
     assert "Couldn't move the gradebook" in told and "s3cret" not in told and len(told.splitlines()) == 1
@@ -256,7 +256,7 @@ def test_a_penalty_follows_the_due_date_a_person_s_points_and_an_extension(cours
 def test_extra_time_can_be_given_before_anything_is_handed_in(course):
     with course.course().api.gradebook as gradebook:
         gradebook.add_student("eve")
-    told = faultlab("deadline", "counter", "--due", "2026-01-01 00:00", "--student", "eve", "--extend", "1w")
+    told = faultlab("deadline", "counter", "--due", "2026-01-01 00:00Z", "--student", "eve", "--extend", "1w")
     assert "7 d" in told and "not submitted" in told and scores(course)["eve"] is None
     course.hand_in("eve", course.filled())
     told = faultlab("grade", "counter", "--student", "eve")
@@ -276,7 +276,7 @@ def test_lengths_of_time_are_read_or_refused():
 
 def test_bad_options_are_refused_in_one_line(course):
     for says, command, *options in (
-        ("Invalid due date", "deadline", "--due", "03/04/2026"),
+        ("the full date", "deadline", "--due", "03/04/2026"),
         ("has no due date", "deadline", "--extend", "1d", "--student", "ann"),
         ("Unknown student anne", "deadline", "--extend", "1d", "--student", "anne"),
         ("must be used together", "deadline", "--extend", "1d"),

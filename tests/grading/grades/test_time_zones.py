@@ -1,6 +1,8 @@
 """Calendar days, time zone names, and written times."""
 
+import contextlib
 import datetime
+import itertools
 import random
 from zoneinfo import ZoneInfo
 
@@ -8,6 +10,7 @@ import pytest
 
 from autograder.grades import calendar, submission_times, syllabus, timezones
 from autograder.grades.syllabus_file import SyllabusError
+from autograder.submissions.time_text import TimeError
 
 ZONES = ["America/New_York", "Europe/London", "Australia/Lord_Howe", "America/Santiago", "Asia/Kathmandu", "UTC"]
 
@@ -53,56 +56,86 @@ def test_a_printed_time_can_be_typed_back(zone):
     generator = random.Random(52)
     for _case in range(200):
         time = utc("2026-01-01") + datetime.timedelta(minutes=generator.randrange(525_600))
-        assert timezones.read(calendar.format_time(time, zone), zone).times == [time]
+        assert timezones.read(calendar.format_time(time, zone), zone) == time
 
 
-def test_any_text_is_read_or_rejected(tmp_path):
-    generator = random.Random(52)
-    words = [
-        "2026-07-01",
-        "31.12.9999",
-        "0001-01-01",
-        "23:59",
-        "EST",
-        "utc",
-        "+3",
-        "-99:00",
-        "a/b",
-        "Z",
-        "\0",
-        "9" * 30,
-    ]
-    load(tmp_path, 'timezone = "Asia/Tokyo"')
+DATES = ["%Y-%m-%d ", "%Y-%m-%dT", "%Y/%m/%d, ", "%d.%m.%Y ", "%a %d.%m.%Y ", "%a, %d %b %Y ", "%A, %B %d, %Y at "]
+DOUBTFUL_DATES = ["%m/%d/%Y ", "%d/%m/%Y ", "%d-%m-%Y ", "%d.%m.%y ", "%y-%m-%d ", "%d.%m ", "%b %d ", "%Y-%m ", ""]
+CLOCKS = ["%H:%M", "%H:%M:%S", "%H:%M:%S.%f", "%I:%M %p", "%I:%M\u202f%p"]
+SUFFIXES = ["", " %z", "%:z", " UTC%z", " %z (ABC)"]
+
+
+@pytest.mark.parametrize("zone", [ZoneInfo(name) for name in ZONES], ids=ZONES)
+def test_a_written_time_is_read_as_it_was_meant_or_refused(zone):
+    generator = random.Random(103)
     for _case in range(500):
-        found = submission_times.read(" ".join(generator.choices(words, k=generator.randint(1, 4))), tmp_path)
-        assert found is None or found[0].tzinfo is None
+        time = utc("2020-01-01") + datetime.timedelta(minutes=generator.randrange(5_000_000))
+        date, clock, suffix = map(generator.choice, (DATES + DOUBTFUL_DATES, CLOCKS, SUFFIXES))
+        local = calendar.in_zone(time, zone)
+        text = local.strftime(date + clock + suffix)
+        try:
+            assert timezones.read(text, zone) == time, text
+        except TimeError:
+            is_repeated = not suffix and len(calendar.instants(local.replace(tzinfo=None), zone)) > 1
+            assert date in DOUBTFUL_DATES or is_repeated, text
+
+
+def test_any_text_is_read_or_refused(tmp_path):
+    generator = random.Random(52)
+    dates = ["2026-07-01", "31.12.9999", "0001-01-01", "2024-02-29", "2026-02-30", "0/0/2026", "1 ſep 2026", "9" * 30]
+    clocks = ["23:59", "24:00", "0:00 pm", "٢:٣٠", "1:00:00.123456789", "\0", ""]
+    zones = ["EST", "utc", "GMT", "+3", "-99:00", "a/b", "America/", "Etc/../UTC", "Z", ""]
+    load(tmp_path, 'timezone = "Asia/Tokyo"')
+    for words in itertools.product(dates, clocks, zones):
+        with contextlib.suppress(TimeError):
+            assert submission_times.read(generator.choice([" ", ", "]).join(words), tmp_path).tzinfo is None
 
 
 @pytest.mark.parametrize(
-    ("zone", "text", "expected", "has_note"),
+    ("zone", "text", "expected"),
     [
-        ("America/New_York", "2026-07-01 12:00", "2026-07-01 16:00", False),
-        ("America/New_York", "2026-07-01 12:00 est", "2026-07-01 16:00", True),
-        ("America/New_York", "2026-07-01 12:00:00.000001 EST", "2026-07-01 17:00:00.000001", False),
-        ("America/New_York", "2026-11-01 01:30", "2026-11-01 05:30", True),
-        ("America/New_York", "2026-11-01 01:30 EST", "2026-11-01 06:30", False),
-        ("America/New_York", "2026-07-01 12:00 PDT", "2026-07-01 19:00", False),
-        ("America/New_York", "2026-07-01 12:00 CET", "2026-07-01 10:00", True),
-        ("America/New_York", "2026-07-01 12:00 MST", "2026-07-01 19:00", True),
-        ("America/New_York", "2026-07-01 12:00 UTC+3", "2026-07-01 09:00", False),
-        ("America/New_York", "2026-07-01 12:00 Europe/Moscow", "2026-07-01 09:00", False),
-        ("Europe/London", "08/03/2026 10:00", "2026-08-03 09:00", True),
-        ("Europe/London", "18/03/2026 10:00", "2026-03-18 10:00", False),
-        ("America/Denver", "2026-07-01 12:00 MST", "2026-07-01 18:00", True),
-        ("America/Panama", "2026-07-01 12:00 EST", "2026-07-01 17:00", False),
-        ("Asia/Shanghai", "2026-07-01 12:00 CST", "2026-07-01 04:00", False),
-        ("Europe/London", "2026-07-01 12:00 GMT", "2026-07-01 12:00", True),
+        ("America/New_York", "2026-07-01 12:00", "2026-07-01 16:00"),
+        ("America/New_York", "Fri 05.12.2025 12:00", "2025-12-05 17:00"),
+        ("America/New_York", "2026-07-01 12:00:00.000001 EST", "2026-07-01 17:00:00.000001"),  # from nbgrader
+        ("America/New_York", "2026-11-01 01:30 est", "2026-11-01 06:30"),
+        ("America/New_York", "2026-07-01 12:00 UTC+3", "2026-07-01 09:00"),
+        ("America/New_York", "2026-07-01 12:00 GMT", "2026-07-01 12:00"),
+        ("America/New_York", "2026-07-01 12:00 Europe/Moscow", "2026-07-01 09:00"),
+        ("America/New_York", "Wed Jul  1 12:00:00 EDT 2026", "2026-07-01 16:00"),
+        ("America/New_York", "Wed Jul 1 12:00:00 2026 +0530", "2026-07-01 06:30"),
+        ("Europe/London", "18/03/2026 10:00", "2026-03-18 10:00"),
+        ("Europe/Moscow", "пятница, 1 мая 2026 г., 12:00", "2026-05-01 09:00"),
+        ("Asia/Shanghai", "2026-07-01 12:00 CST", "2026-07-01 04:00"),
     ],
 )
-def test_written_times(tmp_path, zone, text, expected, has_note):
+def test_written_times(tmp_path, zone, text, expected):
     load(tmp_path, f'timezone = "{zone}"')
-    time, note = submission_times.read(text, tmp_path)
-    assert (time, bool(note)) == (utc(expected), has_note)
+    assert submission_times.read(text, tmp_path) == utc(expected)
+
+
+@pytest.mark.parametrize(
+    ("zone", "text", "reason"),
+    [
+        ("UTC", "05.12.25 23:59", "the full date"),
+        ("UTC", "23:59", "the full date"),
+        ("UTC", "2026-03-04", "the time of day"),
+        ("UTC", "08/03/2026 10:00", "either number could be the month"),
+        ("UTC", "2999-03-04 10:00", "in the future"),
+        ("UTC", "2999-03-04 10:00:00 UTC", "in the future"),
+        ("", "2026-03-04 10:00", "has no time zone"),
+        ("America/New_York", "2026-11-01 01:30", '"2026-11-01 01:30 -0500"'),
+        ("America/New_York", "2026-07-01 12:00 EST", "unknown or ambiguous"),
+        ("America/New_York", "2026-07-01 12:00 CST", "unknown or ambiguous"),
+        ("Europe/London", "2026-07-01 12:00 GMT", "unknown or ambiguous"),
+    ],
+)
+def test_a_doubtful_timestamp_is_set_aside_with_the_reason(tmp_path, zone, text, reason):
+    load(tmp_path, f'timezone = "{zone}"' if zone else "")
+    (tmp_path / "timestamp.txt").write_text(text)
+    for _again in range(2):
+        (note,) = submission_times.convert(tmp_path, [tmp_path])
+        assert reason in note
+    assert (tmp_path / "unreadable-timestamp.txt").read_text() == text
 
 
 @pytest.mark.parametrize(

@@ -122,7 +122,7 @@ def test_late_work_from_canvas_needs_a_time_and_a_doubtful_one_changes_nothing(s
     assert "The work of bob has no submission time" in school("import", files)
     assert "Canvas marked it late" in school("import", *times("bob,2026-02-20 09:30"), status=1)
     before = stored()
-    doubtful = ["2026-03-04", "03/04/2026 09:30", "Mar 4 at 9:30am", "46085.39", "2026-11-01 01:30"]
+    doubtful = ["2026-03-04", "03/04/2026 09:30", "Mar 4 at 9:30am", "46085.39", "2026-11-01 01:30", "2999-03-04 09:30"]
     for row in ["bobb,2026-03-04 09:30", *(f"bob,{time}" for time in doubtful)]:
         assert "times.csv: Line 2:" in school("import", files, *times(row), status=1)
     assert stored() == before
@@ -143,6 +143,18 @@ def test_a_list_of_times_that_changes_a_penalty_is_rejected_until_each_change_is
     school("import", *september, "--student", "bob")
     assert late_days(school) == {"ann": 0, "bob": 0, "eve": 0}
     assert "(on time) → 2026-02-27" in school("import", *times("ann,2026-02-27 10:00"))
+
+
+@pytest.mark.parametrize("text", ["05.12.25 23:59", "2999-03-04 09:30:00 UTC"])
+def test_work_with_a_doubtful_timestamp_is_held(school, text):
+    school.roster("id\nann\n")
+    school.write(Path("in/ann/x.ipynb"), school.work())
+    Path("in/ann/timestamp.txt").write_text(text)
+    assert repr(text) in school("import", "in", "--on-time", "--assignment", "counter", status=1)
+    assert school.labels() == {} and "couldn't be imported" in school("progress")
+    Path("in/ann/timestamp.txt").write_text("04.03.2026 09:30", "utf-16")
+    school("import", "in")
+    assert late_days(school) == {"ann": 2}
 
 
 def test_any_time_is_read_back_and_a_damaged_worksheet_is_read_or_refused():

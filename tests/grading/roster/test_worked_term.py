@@ -6,7 +6,6 @@ import re
 import shlex
 import shutil
 import subprocess
-from datetime import datetime
 from pathlib import Path
 
 from tests.grading.roster import moodle
@@ -25,7 +24,6 @@ def test_the_worked_term_runs_as_printed_and_ends_in_the_restored_copy(school, m
         (DOCS / "instructors.md").read_text("utf-8").replace("3.3-backup", "counter").replace("example.edu", "x.org")
     )
     term = guide.partition("## Set up your real class")[2].partition("\n## ")[0]
-    monkeypatch.setattr(moodle, "DUE", datetime(2030, 3, 2, 23, 59))
     rows = [Sent("ann", 1, 40, extension=72), Sent("bob", 2, 33)]
     Path(moodle.download(school, rows)).rename("grading/submissions.zip")
     moodle.worksheet(rows, maximum="100.00", path="grading/worksheet.csv")
@@ -55,7 +53,7 @@ def test_the_worked_term_runs_as_printed_and_ends_in_the_restored_copy(school, m
         if block.startswith(("tar", "mkdir")):
             assert block.strip() in (DOCS / "backups.md").read_text("utf-8")
 
-    archived = school.root.parent / "restored/grading/terms/2030-spring/grading"
+    archived = school.root.parent / "restored/grading/terms/2026-spring/grading"
     assert column(archived / "export/moodle-counter-worksheet.csv", "Grade") == ["50.00", "40.00"]
     assert "Submitted 1 d 9 h after your deadline" in (archived / "feedback/bob/counter/counter.html").read_text(
         "utf-8"

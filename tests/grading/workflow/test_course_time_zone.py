@@ -131,10 +131,10 @@ def test_an_extension_that_another_program_stored_keeps_its_length(course):
 def test_due_is_read_in_the_course_time_zone(course):
     configure(course)
     assert "due 2027-03-13 23:59 EST" in faultlab("deadline", "counter", "--due", "2027-03-13 23:59")
-    assert "as 2027-07-01 23:59 -0400" in faultlab("deadline", "counter", "--due", "2027-07-01 23:59 EST")
+    assert "ambiguous" in faultlab("deadline", "counter", "--due", "2027-07-01 23:59 EST", ok=False)
     assert '"2026-11-01 01:30 -0500"' in faultlab("deadline", "counter", "--due", "2026-11-01 01:30", ok=False)
     configure(course, zone=None)
-    assert "Assumed UTC" in faultlab("deadline", "counter", "--due", "2027-03-13 23:59")
+    assert "no time zone" in faultlab("deadline", "counter", "--due", "2027-03-13 23:59", ok=False)
 
 
 def test_a_recorded_submission_time_never_moves(course):
@@ -151,9 +151,9 @@ def test_a_recorded_submission_time_never_moves(course):
         assert stored(course, "timestamp") == datetime.datetime(2026, 11, 2, 5, 30)
 
 
-def test_staff_are_told_what_was_assumed(course):
+def test_staff_are_told_about_doubtful_time_zones(course):
     stamp(course, "2026-11-02 00:45")
-    assert "ann: Assumed UTC for '2026-11-02 00:45'" in faultlab("grade", "counter")
+    assert "'2026-11-02 00:45' has no time zone" in faultlab("grade", "counter")
     configure(course, FALL, "EST")
     for command in (["progress"], ["grade", "counter"], ["deadline", "counter"]):
         assert 'reading timezone = "EST" as "America/New_York"' in faultlab(*command)
@@ -165,7 +165,8 @@ def test_importing_again_keeps_the_time(course, has_record):
     course.write(source / "counter.ipynb", course.filled())
     (source / "timestamp.txt").write_text("2026-10-31 21:30")
     placed = course.root / "grading/submitted/bob/counter/timestamp.txt"
-    assert "bob: Assumed UTC" in faultlab("import", "in")
+    configure(course, FALL, "UTC")
+    faultlab("import", "in")
     if not has_record:  # as after an import by an earlier release
         (course.root / "grading/syllabus/.imported-times.json").unlink()
     configure(course, FALL, "Europe/Moscow")

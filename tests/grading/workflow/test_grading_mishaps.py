@@ -20,7 +20,7 @@ from tests.commands import faultlab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.slow]
 
-ON_TIME, DUE, LATE, LATER = "2026-01-02 00:00:00", "2026-01-03 00:00", "2026-01-04 00:00:00", "2026-01-05 00:00:00"
+ON_TIME, DUE, LATE, LATER = "2026-01-02 00:00:00", "2026-01-03 00:00Z", "2026-01-04 00:00:00", "2026-01-05 00:00:00"
 
 
 @pytest.fixture
@@ -53,7 +53,7 @@ def submit(course, notebook):
 
 def test_unchanged_work_stays_on_time_and_gets_feedback_on_its_latest_submission(course):
     assert "Warning" not in submit(course, course.filled())
-    faultlab("deadline", "counter", "--due", f"{datetime.datetime.now(datetime.UTC):%F %T.%f}")
+    faultlab("deadline", "counter", "--due", f"{datetime.datetime.now(datetime.UTC):%F %T.%f} UTC")
     rerun = course.filled()
     rerun.cells[2].update(execution_count=7, outputs=[new_output("stream", text="ran again")])
     assert "so it's still on time" in submit(course, rerun)
@@ -91,7 +91,7 @@ def test_nbgraders_own_settings_can_refuse_late_work(course, setting):
 
 def test_emailed_work_keeps_its_timestamp_when_it_arrives_again_through_the_exchange(course):
     folder = place(course, "ann", course.filled())
-    (folder / "timestamp.txt").write_text(ON_TIME)
+    (folder / "timestamp.txt").write_text(f"{ON_TIME} UTC")
     course.hand_in("ann", course.filled(), when=LATE)
     instructor.collect(course.course(), "counter")
     assert (folder / "timestamp.txt").read_text() == ON_TIME
@@ -100,7 +100,7 @@ def test_emailed_work_keeps_its_timestamp_when_it_arrives_again_through_the_exch
 def test_resubmitting_earlier_work_replaces_what_was_emailed_in_between(course):
     course.hand_in("ann", course.filled(), when=ON_TIME)
     folder = place(course, "ann", course.assignment())
-    (folder / "timestamp.txt").write_text(LATE)
+    (folder / "timestamp.txt").write_text(f"{LATE} UTC")
     course.hand_in("ann", course.filled(), when=LATER)
     grade()
     assert scores(course) == {"ann": 5} and (folder / "timestamp.txt").read_text().startswith(ON_TIME)

@@ -112,7 +112,7 @@ def test_exports_recalculate_stale_penalties(course):
 
 
 def test_a_date_in_the_file_and_one_from_elsewhere_never_overwrite_each_other(course):
-    faultlab("deadline", "counter", "--due", "2026-01-01 00:00")
+    faultlab("deadline", "counter", "--due", "2026-01-01 00:00 UTC")
     write(course, late=PER_DAY)
     assert score_so_far(exported()[0]) == "3.0"
     write(course, "2026-01-05 03:00", PER_DAY)
