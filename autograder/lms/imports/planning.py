@@ -24,7 +24,7 @@ from autograder.lms.imports.uploads import upload_of
 from autograder.lms.records import Records
 from autograder.lms.students import admission, anonymous
 from autograder.lms.students.people import Person, Unclear
-from autograder.lms.students.roster import _read as read_roster
+from autograder.lms.students.roster import read_roster
 from autograder.lms.teams import team_report, team_review
 from autograder.lms.teams.membership import Membership
 from autograder.submissions.student_ids import key

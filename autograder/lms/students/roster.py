@@ -58,12 +58,8 @@ DESTROYED = re.compile(r"^\d([.,]\d+)?E\+\d+$|\?\?|\ufffd", re.IGNORECASE)  # a 
 _NO_STUDENTS = N_("The roster has no students. Add one row per student below the header.")
 
 
-def read_roster(path: Path) -> list[Person]:
-    """Return the students in a file. Raises CourseError with the file, the line, and the cause."""
-    return _read(path).people
-
-
-def _read(path: Path) -> Roster:
+def read_roster(path: Path) -> Roster:
+    """Raises CourseError with the file, the line, and the cause."""
     with tables.errors_in(path):
         return _parse_text(tables.read_text(path))
 
