@@ -29,7 +29,7 @@ def graded(tiny_class, empty_gradebook, tmp_path_factory):
         term = Term(tiny_class(root, empty_gradebook), seed=1, order=0)
         assert (term.oracle.free_days, term.oracle.percent_per_day) == (2, 25)
         for name, due in DUE.items():
-            term.oracle.sent[name, "cat"] = Work(due + timedelta(days=2), 5, BLANK)
+            term.oracle.sent[name, "cat"].append(Work(due + timedelta(days=2), 5, BLANK))
             term.submit(name, count=0)
             term.run("grade", name)
     return term.tiny, shutil.copytree(root, tmp_path_factory.mktemp("snapshot"), dirs_exist_ok=True)

@@ -14,7 +14,7 @@ import pytest
 from click.testing import CliRunner
 
 from autograder.cli import main
-from autograder.grades import score_summary
+from autograder.grades import score_log, score_summary
 from autograder.judge.job import Job
 from autograder.nbgrader_ext.formgrader_scores import PenalizedAPI
 from autograder.reports.overview.page import Overview
@@ -30,7 +30,7 @@ TERMS = int(os.environ.get("FAULTLAB_TERMS") or examples(2))
 # Term 2 has none of the optional rules. Term 5 has them all, plus an extension from Moodle and a changed answer.
 SEEDS = list(dict.fromkeys([2, 5, *range(1, TERMS + 1)]))[:TERMS]
 ORDER = int(os.environ.get("FAULTLAB_TERMS_ORDER") or 0)
-ROUNDING = 0.25  # the grader rounds each weight and each contribution to a tenth, and the oracle doesn't
+ROUNDING = 0.0501  # the grader rounds the total to a tenth, and the oracle doesn't
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -54,21 +54,27 @@ def test_every_view_shows_the_grades_that_the_rules_give(tiny_class, empty_grade
     monkeypatch.setenv("FAULTLAB_ROOT", str(tmp_path))
     term = Term(tiny_class(tmp_path, empty_gradebook), seed, order=seed + ORDER)
 
-    def submit(names=(), count=1):
-        names = names or [term.rng.choice(list(DUE))]
-        for name in names:
-            term.submit(name, count)
-        for name in term.shuffled(names):
-            check_only_final_grades_leave(term)
-            term.run("grade", name)
+    def submit():
+        term.submit(term.rng.choice(list(DUE)), count=1)
 
-    submit(DUE, count=term.rng.choice([2, 3]))
+    def submit_badly():
+        term.submit_badly(term.rng.choice(list(DUE)), check=lambda: check_only_right_grades_leave(term))
+
+    for name in DUE:
+        term.submit(name, count=term.rng.choice([2, 3]))
+    check_only_right_grades_leave(term)
+    term.grade()
     term.mark_answers()
-    events = [submit, submit, term.import_again, term.regrade, term.extend, term.enter_score, term.enter_score]
-    events += term.rng.choices([*events, term.mark_answers, term.mark_answers], k=2)
+    term.enter_exam()
+    events = [submit, submit_badly, term.import_again, term.regrade, term.extend, term.enter_score, term.adjust]
+    events += [term.regroup, term.lose_gradebook, lambda: check_a_cut_log_stops_exports(term)]
+    events += term.rng.choices([submit, submit_badly, term.extend, term.enter_score, term.mark_answers], k=2)
     for event in term.rng.sample(events, len(events)):
         check_progress(term)
         event()
+        check_only_right_grades_leave(term)
+        term.grade()
+        term.confirm_entries()
     totals = check_progress(term)
     # The exports come last, because they bring the stored penalties up to date.
     for name in DUE:
@@ -77,10 +83,10 @@ def test_every_view_shows_the_grades_that_the_rules_give(tiny_class, empty_grade
 
 
 def value(cell):
-    text = (cell or "").rstrip("*!=~")
-    if text in ("", "-", "–"):
+    text = (cell or "").rstrip("*!=~%")
+    if text in ("", "–", "?", "waiting"):
         return None
-    return text if text == "EX" else float(text)
+    return "EX" if text in ("EX", "excused") else float(text)
 
 
 def near(score):
@@ -106,12 +112,22 @@ def cell(rows, student, column):
     return value(own[0].get(column)) if own else None
 
 
-def check_only_final_grades_leave(term):
-    """While work is waiting for the autograder, an LMS may get a grade only if grading won't change it."""
-    rows = exported("--for", "moodle")
+def check_only_right_grades_leave(term):
+    """Whatever is ungraded, damaged, or mismatched, an exported grade is the one that the rules give in the end."""
+    rows = exported("--total")
     for student in term.oracle.students:
         for name, grade in term.oracle.grades(student).items():
-            assert cell(rows, student, name) in (None, near(grade.score)), (student, name)
+            assert cell(rows, student, name) in (None, "EX" if grade.is_excused else near(grade.score)), (student, name)
+        assert cell(rows, student, "total") in (None, pytest.approx(term.oracle.total(student), abs=ROUNDING)), student
+
+
+def check_a_cut_log_stops_exports(term):
+    log = Path("grading", score_log.ENTERED)
+    if log.exists():
+        whole = log.read_bytes()
+        log.write_bytes(whole[: term.rng.randrange(len(whole) - 1)])
+        assert "entered.jsonl" in faultlab("export", "out.csv", ok=False)
+        log.write_bytes(whole)
 
 
 def check_progress(term):
@@ -123,11 +139,10 @@ def check_progress(term):
         *scores, total = line.split()[3:7]
         for shown, grade in zip(scores, grades.values(), strict=True):
             assert value(shown) == ("EX" if grade.is_excused else near(grade.score)), (student, table)
-            assert ("*" in shown) == (grade.score is not None and not grade.is_final), (student, table)
+            assert ("*" in shown) == grade.is_waiting, (student, table)
         waiting = sum(map(float, re.findall(r"up to ([\d.]+)", line)))
-        if counted := {name: grade for name, grade in grades.items() if not grade.is_excused}:
-            earned = term.oracle.total({name: grade.score or 0 for name, grade in counted.items()})
-            best = term.oracle.total({name: grade.best for name, grade in counted.items()})
+        if (earned := term.oracle.total(student)) is not None:
+            best = term.oracle.total(student, at_best=True)
             assert [float(total), float(total) + waiting] == pytest.approx([earned, best], abs=ROUNDING), table
             totals[student] = float(total), waiting
     return totals
@@ -160,25 +175,28 @@ def check_exports(term, totals):
     instructor.export(term.tiny.course(), Path("plugin.csv"))
     plain = exported()
     assert read_csv("plugin.csv") == plain
-    sheet, moodle, canvas = (exported("--for", target) for target in ("csv", "moodle", "canvas"))
-    worksheet = exported("--worksheet", "--assignment", SOLO)
+    sheet, worksheet = exported("--for", "csv"), exported("--worksheet", "--assignment", SOLO)
     stored = {(row["assignment"], row["student_id"]): row["score"] for row in grading_state.rows(term.tiny.course())}
-    for student in term.oracle.students:
-        for name, grade in term.oracle.grades(student).items():
-            final = near(grade.score if grade.is_final else None)
-            assert cell([row for row in plain if row["assignment"] == name], student, "score") == near(grade.score)
-            assert cell(sheet, student, name) == near(grade.score)
-            assert cell(moodle, student, name) == final
-            assert cell(canvas, student, name) == ("EX" if grade.is_excused else final)
-            assert name != SOLO or cell(worksheet, student, "Grade") == final
-            assert stored.get((name, student)) == near(grade.notebook_score)
-    for options in ([], ["--for", "csv"]):
-        rows = exported("--total", *options)
-        assert {id_: (cell(rows, id_, "total"), cell(rows, id_, "not_graded")) for id_ in totals} == totals
-    for target in ("moodle", "canvas"):
-        rows = exported("--total", "--for", target)
+    for name in term.oracle.weights:
+        moodle, canvas = (exported("--for", target, "--assignment", name) for target in ("moodle", "canvas"))
+        for student in term.oracle.students:
+            grade = term.oracle.grades(student)[name]
+            final = grade.score if grade.is_final else None
+            percent = near(final and 10 * final)
+            assert cell([row for row in plain if row["assignment"] == name], student, "score") == near(final)
+            assert cell(sheet, student, name) == near(final)
+            assert cell(moodle, student, name) == percent
+            assert cell(canvas, student, name) == ("EX" if grade.is_excused else percent)
+            assert name != SOLO or cell(worksheet, student, "Grade") == near(final)
+            if (name, student) not in term.oracle.adjustments:
+                assert stored.get((name, student)) == near(grade.notebook_score)
+    for target in (None, "csv", "moodle", "canvas"):
+        rows = exported("--total", *(["--for", target] if target else []))
         for student, (total, waiting) in totals.items():
-            assert cell(rows, student, "Course total") == (None if waiting else total)
+            is_waiting = any(grade.is_waiting for grade in term.oracle.grades(student).values())
+            is_lms = target in ("moodle", "canvas")
+            assert cell(rows, student, "Course total" if is_lms else "total") == (None if is_waiting else total)
+            assert is_lms or cell(rows, student, "not_graded") == waiting
     for student, (total, _waiting) in totals.items():
         line = re.search(r"Course total +(\S+)", faultlab("progress", "--student", student))
         assert (value(line[1]) or 0) == total
