@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 import pytest
 
-from autograder.grades import calendar, entered, late_days, lowest_scores, status, syllabus, waiting
+from autograder.grades import archive_migration, calendar, entered, late_days, lowest_scores, status, syllabus, waiting
 from autograder.grades.final_grade import AREAS, CAPSTONE, EXERCISES, Points, block_of
 from autograder.grades.late_charge import LateCharge
 from autograder.grades.record import ClassGrades
@@ -161,6 +161,19 @@ def test_an_adjustment_to_the_capstone_is_not_lost_in_a_full_area(adjustment, to
     change = Change(CAPSTONE, "ann", None, adjustment, 100, "", "command", is_adjustment=True)
     adjusted = entered.adjust(row(CAPSTONE, 54, parts=parts), {(CAPSTONE, "ann"): change})
     assert block_of([adjusted]).total.earned == total
+
+
+@pytest.mark.parametrize(
+    ("text", "rows", "total"),
+    [
+        ("", [row("3.1-cap", 30), row("3.2-resilience", 100) | {"score": 80}, row("3.3-backup", 30)], 13.7),
+        ("use = ['3.1-cap', 'capstone-banking']", [row("3.1-cap", 50), row(CAPSTONE, 33)], 37.0),
+        (HOMEWORK, [row("a", 0, status="excused"), row("b", 65), row("c", 65), row("exam", 65)], 65.0),
+        ("drop_lowest = 1" + HOMEWORK, [row("a", 75), row("b", 10), row("c", 95), row("exam", 51)], 75.7),
+    ],
+)
+def test_an_old_archive_gets_the_totals_that_release_0_5_computed(load, text, rows, total):
+    assert archive_migration.totals(ClassGrades.from_rows(rows, load(text).scheme))["ann"].points == total
 
 
 def test_only_the_total_is_rounded(load):
