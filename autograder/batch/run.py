@@ -22,7 +22,7 @@ from autograder.nbgrader_ext import database, own_work, pipeline, private_rule, 
 from autograder.sandbox import backends, watch
 from autograder.submissions import released_files
 from autograder.submissions.notebook_cells import Data, Trusted
-from autograder.workflow import deadlines, grading_state, instructor, late_days, learner
+from autograder.workflow import deadlines, feedback, grading_state, instructor, late_days, learner
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
@@ -64,8 +64,9 @@ class Run:
             forced |= {s for s in students if private_tests.is_pending(course.grading, assignment, s)}
         todo = [s for s in students if s in forced or grading_state.needs_grading(course, assignment, s)]
         without_feedback = self._update_already_graded(sorted(set(students) - set(todo)))
-        for remark in instructor.submission_notes(course, assignment, todo, self.version_notes):
-            self.say(remark)
+        for student in todo:
+            if student in self.version_notes:
+                self.say(self.version_notes[student])
         total = len(todo) + len(without_feedback)
         for student in without_feedback:
             self._report_outcome(student, total, self._finish(student))
@@ -84,7 +85,7 @@ class Run:
         learner.fetch_feedback(course, assignment)
 
     def _update_already_graded(self, graded: list[str]) -> list[str]:
-        """Update the late penalties of students who are already graded, and return those who lack a feedback page."""
+        """Update the late penalties of students who are already graded, and return those who need a new page."""
         deadlines.bring_up_to_date(self.course, self.assignment, graded)
         if graded:
             line = ngettext(
@@ -95,8 +96,7 @@ class Run:
             self.say(line)
             self._note_changed_files(graded)
             self._note_changed_tasks(graded)
-        # An earlier run may have stopped after recording a grade but before writing its feedback page.
-        return [student for student in graded if grading_state.needs_feedback(self.course, self.assignment, student)]
+        return feedback.due(self.course, self.assignment, graded)
 
     @cached_property
     def _versions(self) -> dict[str, list[Data]]:
@@ -289,7 +289,7 @@ class Run:
         try:
             if future is not None:
                 instructor.autograde(course, assignment, student, list(zip(jobs or (), future.result(), strict=True)))
-            pages = instructor.give_feedback(course, assignment, student)
+            pages = feedback.deliver(course, assignment, student)
         except Exception as error:
             self.failed.append(student)
             if isinstance(error, CourseError | NotJudged):

@@ -7,6 +7,7 @@ import click
 
 from autograder.cli.common import _announce_wait, _echo_lines, _lock, assignment_argument, command, echo, student_filter
 from autograder.grades import status
+from autograder.submissions.student_ids import key
 from autograder.workflow import (
     grading_state,
     instructor,
@@ -44,7 +45,7 @@ def build(check: bool) -> None:
 
 @command(
     N_(
-        "Collect and grade submissions, then release feedback.\n\nOnly new or changed submissions are graded "
+        "Collect and grade submissions, then deliver the results.\n\nOnly new or changed submissions are graded "
         "unless you pass --again."
     )
 )
@@ -125,8 +126,8 @@ def _collect_and_grade(
 
 @command(
     N_(
-        "Regenerate and release feedback pages.\n\nRun this after manual grading so that students see their "
-        "updated scores and your comments."
+        "Release your scores and comments, and regenerate the feedback pages.\n\nUntil you run this, students on a "
+        "hub see only the autograder's results."
     )
 )
 @assignment_argument
@@ -139,15 +140,23 @@ def feedback(assignment: str, student: str | None) -> None:
     grading_state._require_enrolled(_lock(course), student)
     students = instructor.select_graded(course, assignment, student)
     _convert_times(course, assignment)
-    failed = []
+    with_pages, failed = [], []
     for name, result in instructor.regenerate_feedback(course, assignment, students):
+        with_pages.append(name)
         if isinstance(result, CourseError):
             failed.append(name)
             echo(f"{name}: {result}")
         else:
             _echo_lines(map(course.shown, result))
-    learner.fetch_feedback(course, assignment)
-    _report_problems(course, assignment, students, failed)
+    if with_pages:
+        learner.fetch_feedback(course, assignment)
+    else:
+        echo(_("Released the feedback for {name}.", name=assignment))
+    unreachable = scores.publish(course).difference(map(key, with_pages))
+    if names := ", ".join(name for name in students if key(name) in unreachable):
+        text = N_("These students won't see this until they submit an assignment and you grade it: {names}.")
+        echo(_(text, names=names), err=True)
+    _report_problems(course, assignment, with_pages, failed)
 
 
 @command(N_("Set a due date, grant extensions, or list late submissions."))
@@ -185,7 +194,7 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
     team_notes = team_extensions.share(course, assignment)
     _echo_lines(team_notes)
     if due is not None or students or team_notes:
-        for pages in instructor.apply_deadline(course, assignment):
+        for pages in instructor.update_feedback(course, assignment, grading_state.graded_students(course, assignment)):
             echo(" ".join(map(course.shown, pages)))
         learner.fetch_feedback(course, assignment)
     _echo_lines(deadlines.lines(course, assignment))
@@ -340,9 +349,7 @@ def _nothing_to_grade(assignment: str, student: str | None) -> str:
 def _restore_manual_scores(course: Course, assignment: str, students: list[str]) -> None:
     if not (restored := team_scores.restore(course, assignment, students)):
         return
-    for student, result in instructor.regenerate_feedback(course, assignment, restored):
-        if isinstance(result, CourseError):
-            echo(f"{student}: {result}", err=True)
+    instructor.update_feedback(course, assignment, restored)
     learner.fetch_feedback(course, assignment)
     text = N_("Added the manual scores and comments that this work already had to the grades of {names}.")
     echo(_(text, names=", ".join(restored)))

@@ -9,7 +9,6 @@ import click
 
 from autograder.cli.common import _echo_lines, _lock, command, echo
 from autograder.grades import entered, score_log
-from autograder.submissions.student_ids import key
 from autograder.workflow import grades, grading_state, scores
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _
@@ -83,10 +82,7 @@ def score(
     if dry_run:
         return
 
-    unreachable = scores.publish(course)
     _echo_lines(scores.follow_ups(course, assignment, changes), err=True)
-    text = N_("These students won't see this until they submit an assignment and you grade it: {names}.")
-    _warn_about([change.student for change in changes if key(change.student) in unreachable], text)
 
 
 class _Scoring:

@@ -14,7 +14,7 @@ from autograder.manual_grading.questions import Answer, Question
 from autograder.manual_grading.scores import Entry
 from autograder.nbgrader_ext import markdown_html
 from autograder.submissions import files, student_ids
-from autograder.workflow import grading_state, sources
+from autograder.workflow import feedback, grading_state, sources
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, language, number
 
@@ -84,8 +84,8 @@ def open_answer(course: Course, question: Question, view: str, grader: str, stud
         members = ", ".join(entry.student for entry in team)
         team_state = _state(_with_earlier_grades(course, question, team))
         students.append({"id": lead, "name": members, "state": team_state, "grader": open_elsewhere.get(lead)})
-    markers = (course.grading / "feedback").glob(f"*/.{question.assignment}.outdated")
-    result = {"student": student, "students": students, "comments": comments, "unreleased": any(markers)}
+    has_new_marks = feedback.has_new_marks(course, question.assignment)
+    result = {"student": student, "students": students, "comments": comments, "unreleased": has_new_marks}
     try:
         answer = _team_answer(course, question, entries[student])
     except CourseError as error:
@@ -125,12 +125,9 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
             return {"conflict": _answer_and_grade(course, question, answer, before)}
         for entry in after:
             scores.write(connection, entry)
-            grading_state.outdate_feedback(course, question.assignment, entry.student)
         # Log before the commit, so that the history has the gradebook's order and no score is saved without a record.
         _log_changes(course, question, before, score, grader, comment)
     for entry in after:
-        # Mark it outdated again, in case feedback was generated just before the commit.
-        grading_state.outdate_feedback(course, question.assignment, entry.student)
         # Autograding replaces the notebook before it reads the grade. If it has started, it may have missed this one.
         current = questions.read_answer(course, question, entry.student)
         if current is None or current.digest != answer.digest:

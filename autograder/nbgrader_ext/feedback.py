@@ -10,13 +10,12 @@ from typing import Any, ClassVar
 import jinja2
 from nbconvert.exporters import HTMLExporter
 from nbconvert.filters import Highlight2HTML
-from nbgrader.api import Gradebook
 from nbgrader.preprocessors import GetGrades
 
 from autograder.grades import page_summary, rubric_lines, score_summary, status, submission_times, syllabus
 from autograder.grades.record import Grade
 from autograder.grades.syllabus_file import SyllabusError
-from autograder.nbgrader_ext import explanation
+from autograder.nbgrader_ext import explanation, unreleased
 from autograder.nbgrader_ext import grades as nbgrader_ext_grades
 from autograder.nbgrader_ext.markdown_html import markdown_to_html
 from autograder.nbgrader_ext.recording import NO_RESPONSE, entries
@@ -37,7 +36,7 @@ class GetScores(GetGrades):
         target = resources["nbgrader"]
         root = Path(self.config.CourseDirectory.get("root", "."))
         record = self._record(target)
-        with Gradebook(target["db_url"]) as gradebook:
+        with unreleased.open_gradebook(target["db_url"]) as gradebook:
             submitted, grades, comments = entries(gradebook, target)
             graded_cells = [*submitted.notebook.grade_cells, *submitted.notebook.task_cells]
             points = {cell.name: cell.max_score for cell in graded_cells}

@@ -17,13 +17,29 @@ from faultlab.i18n import speaking
 
 # HTML escaping would corrupt a value inside <script>, such as the ID "o'brien".
 SCRIPT_VARIABLE = re.compile(r'^(\s*var \w+ = )"\{\{ ([\w.]+) \}\}";', re.MULTILINE)
+# These two lists call a student who has no name "None, None". Show the parts that there are, or else the ID.
+LIST_SCRIPT = re.compile(r'<script src="[^"]*/js/manage_(?:students|submissions)\.js"></script>')
+NAMES_SCRIPT = """<script>
+(() => {
+  const row = (window.SubmissionUI ?? window.StudentUI).prototype;
+  const render = row.render;
+  row.render = function () {
+    render.call(this);
+    const { last_name, first_name, student, id } = this.model.attributes;
+    const name = [last_name, first_name].filter(Boolean).join(", ") || (student ?? id);
+    const cell = (this.$student_name ?? this.$name).attr("data-order", name);
+    cell.find("a").addBack().last().text(name);
+  };
+})();
+</script>"""
 
 
 class Templates(jinja2.FileSystemLoader):
-    """nbgrader's page templates, with JavaScript variables written as JSON."""
+    """nbgrader's page templates, with JavaScript variables written as JSON, and IDs for missing names."""
 
     def get_source(self, environment: jinja2.Environment, template: str) -> Any:
         source, filename, is_up_to_date = super().get_source(environment, template)
+        source = LIST_SCRIPT.sub(lambda match: match[0] + NAMES_SCRIPT, source)
         return SCRIPT_VARIABLE.sub(r"\1{{ \2 | string | tojson }};", source), filename, is_up_to_date
 
 

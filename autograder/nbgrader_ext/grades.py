@@ -9,6 +9,7 @@ from traitlets.config import Config
 
 from autograder.grades import compute, gradebook, status, syllabus
 from autograder.grades.record import ClassGrades, Grade
+from autograder.nbgrader_ext import unreleased
 from autograder.nbgrader_ext.spare import Spare
 
 
@@ -26,7 +27,9 @@ def of_student(config: Config, url: str, assignment: str, student: str) -> Grade
     rules = syllabus.load(Path(folders.root, syllabus.FILE))
     with _open(folders, url, (None, student)) as tables:
         stored = list(status._recorded_rows(tables, folders, student, {assignment, *rules._free_days_limits}))
-    return compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment)
+        if view := unreleased.visible.get():
+            stored = [unreleased.without_hidden_scores(row, tables, view) for row in stored]
+    return compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment, view.changes if view else None)
 
 
 @contextlib.contextmanager

@@ -18,6 +18,7 @@ from nbconvert.preprocessors import ExecutePreprocessor
 from nbconvert.writers import FilesWriter
 from nbgrader.api import Comment, Grade
 from nbgrader.converters import Autograde, GenerateAssignment, base
+from nbgrader.exchange.abc import ExchangeReleaseFeedback
 from nbgrader.server_extensions.formgrader import base as formgrader_base
 from nbgrader.server_extensions.formgrader.apihandlers import (
     AssignmentHandler,
@@ -34,6 +35,7 @@ from autograder.nbgrader_ext import (
     formgrader,
     formgrader_scores,
     literal_paths,
+    release_step,
     score_audit,
     settings,
     source_hooks,
@@ -66,10 +68,11 @@ def apply() -> None:
     replace(GenerateAssignment, "start", source_hooks.around_generating(GenerateAssignment.start))
     api = nbgrader.apps.NbGraderAPI
     replace(api, "get_assignments", source_hooks.before_listing(api.get_assignments))
-    for name in ("autograde", "collect", "generate_assignment"):
+    for name in ("autograde", "collect", "generate_assignment", "generate_feedback", "release_feedback"):
         replace(api, name, taking_turns.button(getattr(api, name)))
     for app in (getattr(nbgrader.apps, f"{name}App") for name in STAFF_COMMANDS):
         replace(app, "start", taking_turns.command(app.start))
+    replace(ExchangeReleaseFeedback, "start", release_step.rendering_first(ExchangeReleaseFeedback.start))
     replace(formgrader_base, "NbGraderAPI", formgrader_scores.PenalizedAPI)
     put_grade = score_audit.recording(GradeHandler.put)
     replace(GradeHandler, "put", stale_edits.rejecting_stale(put_grade, Grade, "manual_score", "extra_credit"))

@@ -79,11 +79,9 @@ class AssignPenalties(AssignLatePenalties):
         self.plugin_inst = plugin_class(parent=self)
 
 
-def update_penalty(api: Any, gradebook: Gradebook, assignment: str, student: str, notebook: SubmittedNotebook) -> bool:
-    """Apply the course's late policy to a graded notebook. Return whether its penalty changed."""
-    old_penalty = notebook.late_submission_penalty
+def update_penalty(api: Any, gradebook: Gradebook, assignment: str, student: str, notebook: SubmittedNotebook) -> None:
+    """Apply the course's late policy to a graded notebook."""
     target = {"assignment": assignment, "student": student, "notebook": notebook.name, "db_url": api.coursedir.db_url}
     AssignPenalties(parent=api).preprocess(new_notebook(), {"nbgrader": target})
     # The preprocessor wrote through its own database session, so our copy of the row is stale.
     gradebook.db.expire(notebook)
-    return (notebook.late_submission_penalty or 0) != (old_penalty or 0)

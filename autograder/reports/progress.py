@@ -22,7 +22,7 @@ from autograder.reports import class_table, syllabus_summary
 from autograder.reports.last_run import LastRun, last_run
 from autograder.submissions.files import notebook_named
 from autograder.submissions.student_ids import Spellings
-from autograder.workflow import grades, scores
+from autograder.workflow import feedback, grades, scores
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _, ngettext, number
 
@@ -48,7 +48,7 @@ def _read(course: Course) -> tuple[ClassGrades, list[str]]:
     notes = timezones.warnings(course.syllabus._timezone_name)
     if record.outdated:
         notes.append(syllabus_dates.outdated_note(record.outdated))
-    return record, [*notes, *record.warnings]
+    return record, [*notes, *record.warnings, *feedback.reminders(course, record)]
 
 
 def _summary(course: Course, record: ClassGrades, student: str | None) -> str:

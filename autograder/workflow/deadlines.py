@@ -40,9 +40,7 @@ def apply_syllabus(course: Course, assignment: str) -> None:
     applied = Applied(course.grading, course.syllabus, assignment)
     with course.api.gradebook as gradebook:
         record = gradebook.find_assignment(assignment)
-        previous = _extensions(record)
         applied.copy_due(gradebook)
-        _outdate_changed_extensions(course, record, previous)
         if not applied.has_current_penalties and course.syllabus.due(assignment) in (None, record.duedate):
             with contextlib.suppress(SyllabusError):  # the conflict is in an assignment that shares the free late days
                 for submission in record.submissions:
@@ -54,13 +52,6 @@ def _extensions(record: Assignment) -> dict[str, datetime.timedelta]:
     return {submission.student_id: submission.extension for submission in record.submissions if submission.extension}
 
 
-def _outdate_changed_extensions(course: Course, record: Assignment, previous: dict[str, datetime.timedelta]) -> None:
-    """Mark feedback as outdated for each student whose extension changed, because the page shows their deadline."""
-    for student, _length in previous.items() ^ _extensions(record).items():  # added, removed, or changed
-        if (course.grading / "autograded" / student / record.name).is_dir():
-            grading_state.outdate_feedback(course, record.name, student)
-
-
 def _checked_due_date(course: Course, assignment: str) -> datetime.datetime | None:
     """Return the gradebook's due date. Raises SyllabusError if it conflicts with `course.toml`."""
     with course.api.gradebook as gradebook:
@@ -70,7 +61,7 @@ def _checked_due_date(course: Course, assignment: str) -> datetime.datetime | No
 
 
 def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -> None:
-    """Update the timestamps and penalties of graded work, and mark the affected feedback as outdated."""
+    """Update the timestamps and penalties of graded work."""
     with contextlib.suppress(MissingEntry):
         apply_syllabus(course, assignment)
         _checked_due_date(course, assignment)  # raises if the dates conflict
@@ -98,8 +89,8 @@ def _update_penalties(course: Course, gradebook: Gradebook, submission: Submitte
     assignment, student = submission.assignment.name, submission.student_id
     for notebook in submission.notebooks:
         is_affected = notebook.late_submission_penalty or submission.total_seconds_late
-        if is_affected and update_penalty(course.api, gradebook, assignment, student, notebook):
-            grading_state.outdate_feedback(course, assignment, student)
+        if is_affected:
+            update_penalty(course.api, gradebook, assignment, student, notebook)
 
 
 def _sync_timestamp(course: Course, assignment: str, submission: SubmittedAssignment) -> None:
@@ -112,7 +103,6 @@ def _sync_timestamp(course: Course, assignment: str, submission: SubmittedAssign
         return
     if grading_state.needs_grading(course, assignment, student) or not submitted.is_dir():
         return
-    grading_state.outdate_feedback(course, assignment, student)
     for name in (files.TIMESTAMP, files.SECRET):
         if (submitted / name).is_file():
             atomic_write(graded / name, (submitted / name).read_text(encoding="utf-8"))
@@ -177,13 +167,11 @@ def _store_extension(course: Course, assignment: str, students: Sequence[str], s
         record = gradebook.find_assignment(assignment)
         if record.duedate is None:
             raise CourseError(_("{name} has no due date. Set one with --due.", name=assignment))
-        previous = _extensions(record)
         extensions = Extensions(course.grading, assignment, course.syllabus.timezone)
         length = extensions.grant(students, span, record.duedate)
         for student in students:
             gradebook.update_or_create_student(student)
             gradebook.update_or_create_submission(assignment, student, extension=length or None)
-        _outdate_changed_extensions(course, record, previous)
 
 
 def lines(course: Course, assignment: str) -> Iterator[str]:
@@ -211,8 +199,6 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
     else:
         yield _("No graded submissions are late, and no extensions have been granted.")
     yield from replaced_on_time(course, assignment, rows)
-    if any(grading_state.outdated_marker(course, assignment, row["student_id"]).exists() for row in rows):
-        yield _("Some feedback pages are outdated. Run `faultlab feedback {name}` to update them.", name=assignment)
     yield from waiting_lines(grade for grade in grades if "doubt" in grade.row)
 
 

@@ -1,4 +1,4 @@
-"""The state of grading: who the students are, what they scored, and whose work still needs a grade or feedback.
+"""The state of grading: who the students are, what they scored, and whose work still needs a grade.
 
 Learner and instructor steps both use it. Where it can, `rows` avoids nbgrader to keep `faultlab progress` fast.
 """
@@ -6,7 +6,6 @@ Learner and instructor steps both use it. Where it can, `rows` avoids nbgrader t
 import contextlib
 import sqlite3
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any
 
 from autograder import errors
@@ -59,6 +58,7 @@ def rows(course: Course, only: tuple[str, str] | None = None) -> list[dict[str, 
 @contextlib.contextmanager
 def _gradebook(course: Course, only: tuple[str, str] | None = None) -> Iterator[Any]:
     """Open the gradebook for reading, without nbgrader if possible."""
+    course.spare.check()
     url = str(course.config.CourseDirectory.db_url)
     if url.startswith("postgresql"):
         yield gradebook.read_postgres(url, only)
@@ -105,27 +105,6 @@ def needs_grading(course: Course, assignment: str, student: str) -> bool:
         return True
     with course.api.gradebook as open_gradebook:
         return not is_recorded(open_gradebook, graded)
-
-
-def needs_feedback(course: Course, assignment: str, student: str) -> bool:
-    if outdated_marker(course, assignment, student).exists():
-        return True
-    for name in course.expected(assignment):
-        page = course.grading / "feedback" / student / assignment / f"{name}.html"
-        notebook = course.grading / "autograded" / student / assignment / f"{name}.ipynb"
-        if not page.is_file() or page.stat().st_mtime < notebook.stat().st_mtime:
-            return True
-    return False
-
-
-def outdate_feedback(course: Course, assignment: str, student: str) -> None:
-    marker = outdated_marker(course, assignment, student)
-    marker.parent.mkdir(parents=True, exist_ok=True)
-    marker.touch()
-
-
-def outdated_marker(course: Course, assignment: str, student: str) -> Path:
-    return course.grading / "feedback" / student / f".{assignment}.outdated"
 
 
 def came_by_exchange(course: Course, assignment: str, student: str) -> bool:

@@ -6,15 +6,15 @@ To grade a whole class, see `autograder.batch`.
 
 import contextlib
 import os
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from autograder import errors
-from autograder.grades import enrollment, gradebook, private_tests
-from autograder.submissions import files, student_ids, timestamps
-from autograder.workflow import grading_state, team_feedback, teams
+from autograder.grades import enrollment, gradebook, private_tests, released
+from autograder.submissions import files, student_ids
+from autograder.workflow import feedback, grading_state, scores, teams
 from autograder.workflow.course import Course, CourseError, _as_course_error, run_step
 from faultlab.i18n import N_, _
 
@@ -63,21 +63,6 @@ def misplaced(course: Course) -> list[str]:
     return files.misplaced(course.grading / "submitted", course.assignments())
 
 
-def submission_notes(
-    course: Course, assignment: str, students: list[str], version_notes: Mapping[str, str]
-) -> Iterator[str]:
-    """Yield what the instructor should know about these submissions. `version_notes` comes from `collect`."""
-    for student in students:
-        if student in version_notes:
-            yield version_notes[student]
-        if (path := timestamps.unreadable(course.grading / "submitted" / student / assignment)).is_file():
-            text = N_(
-                "{student}: {path} doesn't contain a valid timestamp, so no late penalty applies. To set "
-                "the submission time, add a valid timestamp.txt."
-            )
-            yield _(text, student=student, path=course.shown(path))
-
-
 def choose_private_tests(course: Course, assignment: str, folder: str | None, seeds: str | None) -> None:
     """Use this folder and these seeds for every later grading of the assignment. None keeps the earlier choice."""
     from autograder.judge.private import RANGES, Private
@@ -107,30 +92,22 @@ def autograde(course: Course, assignment: str, student: str, ahead: list[Any] | 
     run_step(course, Autograde, assignment, student, force=True, ahead=ahead)
 
 
-def give_feedback(course: Course, assignment: str, student: str) -> list[Path]:
-    from nbgrader.converters import GenerateFeedback
-
-    course.require_staff()
-    grading_state.outdate_feedback(course, assignment, student)
-    marker = grading_state.outdated_marker(course, assignment, student)
-    marked_ns = marker.stat().st_mtime_ns
-    run_step(course, GenerateFeedback, assignment, student, force=True)
-    run_step(course, course.api.exchange.ReleaseFeedback, assignment, student)
-    team_feedback.deliver(course, assignment, student)
-    # A grader may have saved a score in the meantime, which these pages don't have.
-    with contextlib.suppress(FileNotFoundError):
-        if marker.stat().st_mtime_ns == marked_ns:
-            marker.unlink()
-    return sorted((course.grading / "feedback" / student / assignment).glob("*.html"))
+def with_feedback(course: Course, assignment: str) -> list[str]:
+    """Return everyone who has a graded submission, or an entered score that hasn't been released."""
+    changes = [change for change in released.unreleased_changes(course.grading) if change.assignment == assignment]
+    students = {student_ids.key(change.student): change.student for change in changes}
+    students |= {student_ids.key(name): name for name in grading_state.graded_students(course, assignment)}
+    return sorted(students.values())
 
 
 def select_graded(course: Course, assignment: str, student: str | None) -> list[str]:
-    """Return everyone with a graded submission, or only `student`. Raises CourseError if there's no match."""
+    """Return everyone `with_feedback`, or only `student`. Raises CourseError if there's no match, except in an exam."""
     course.require_staff()
-    course.released(assignment)
     student = student and grading_state.student_id(course, student)
-    if students := [name for name in grading_state.graded_students(course, assignment) if student in (None, name)]:
+    students = [name for name in with_feedback(course, assignment) if student in (None, name)]
+    if students or assignment in course.syllabus._exams:
         return students
+    course.released(assignment)
     if student:
         text = N_("{student} has no graded submission for {name}. Check the ID, or run `faultlab grade {name}` first.")
     else:
@@ -141,27 +118,28 @@ def select_graded(course: Course, assignment: str, student: str | None) -> list[
 def regenerate_feedback(
     course: Course, assignment: str, students: list[str]
 ) -> Iterator[tuple[str, list[Path] | CourseError]]:
-    """Update late penalties and feedback. Yields each student with their pages, or with the error that occurred."""
+    """Release these students' marks and entered scores. Yields each one with their new pages, or with an error."""
     from autograder.workflow import deadlines
 
-    deadlines.bring_up_to_date(course, assignment, students)
-    for student in students:
+    graded = set(grading_state.graded_students(course, assignment))
+    if graded:
+        deadlines.bring_up_to_date(course, assignment, students)
+    released.release_changes(course.grading, assignment, students)
+    scores.publish(course)
+    for student in filter(graded.__contains__, students):
         try:
-            yield student, give_feedback(course, assignment, student)
+            yield student, feedback.deliver(course, assignment, student, release=True)
         except CourseError as error:
             yield student, error
 
 
-def apply_deadline(course: Course, assignment: str) -> Iterator[list[Path]]:
-    """Update late penalties after a due date or extension changes. Yields the new pages of each affected student."""
+def update_feedback(course: Course, assignment: str, students: list[str]) -> list[list[Path]]:
+    """Update late penalties without releasing any marks. Returns the new pages of each affected student."""
     from autograder.workflow import deadlines
 
-    graded = grading_state.graded_students(course, assignment)
-    up_to_date = [student for student in graded if not grading_state.needs_grading(course, assignment, student)]
+    up_to_date = [student for student in students if not grading_state.needs_grading(course, assignment, student)]
     deadlines.bring_up_to_date(course, assignment, up_to_date)
-    for student in up_to_date:
-        if grading_state.needs_feedback(course, assignment, student):
-            yield give_feedback(course, assignment, student)
+    return feedback.refresh(course, assignment, up_to_date)
 
 
 def export(course: Course, path: Path) -> None:

@@ -3,15 +3,13 @@
 from autograder.grades import score_summary
 from autograder.grades.late_charge import LateCharge
 from autograder.grades.text import score_of
-from autograder.workflow import grades, grading_state
+from autograder.workflow import feedback, grades, grading_state
 from autograder.workflow.course import Course
 from faultlab.i18n import N_, _
 
 
 def settle(course: Course) -> list[str]:
-    """Update the stored penalties and mark the feedback that shows the old days. Returns notes for staff.
-
-    The pages aren't regenerated, because that would release manual scores that a grader may still be working on."""
+    """Update the stored penalties and the feedback that shows the old days. Returns notes for staff."""
     if not course.syllabus._free_days:
         return []
     moved: dict[str, list[str]] = {}
@@ -20,7 +18,6 @@ def settle(course: Course) -> list[str]:
             continue
         shown = _shown_charges(course, grade.assignment, grade.student)
         if any(charge._replace(percent=grade.late.percent) != grade.late for charge in shown):
-            grading_state.outdate_feedback(course, grade.assignment, grade.student)
             moved.setdefault(grade.assignment, []).append(grade.student)
     if not moved:
         return []
@@ -28,7 +25,8 @@ def settle(course: Course) -> list[str]:
 
     for name, students in moved.items():
         deadlines.recalculate(course, name, students)
-    text = N_("The free late days of {names} have changed for {name}. Run `faultlab feedback {name}` to show them.")
+        feedback.refresh(course, name, students)
+    text = N_("The free late days of {names} have changed for {name}.")
     return [_(text, name=name, names=", ".join(students)) for name, students in moved.items()]
 
 

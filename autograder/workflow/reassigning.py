@@ -11,7 +11,7 @@ from pathlib import Path
 from autograder.grades import entered as grades_entered
 from autograder.grades import score_log, status
 from autograder.submissions.student_ids import key
-from autograder.workflow import grading_state, team_extensions, team_scores
+from autograder.workflow import team_extensions, team_scores
 from autograder.workflow.course import Course
 from faultlab.atomic import atomic_write
 
@@ -33,13 +33,10 @@ def reassign(course: Course, assignment: str, new_ids: dict[str, str]) -> None:
             continue
         _move_grades(course, assignment, old, new)
         _rename_in_record(grading / "autograded" / old / assignment / status.RECORD, new)
-        grading_state.outdated_marker(course, assignment, old).unlink(missing_ok=True)
         for path in list((grading / "replaced" / old).glob(f"{assignment}-*")):
             _move(path, grading / "replaced" / new / path.name)
         for step in ("history", "autograded", "feedback"):
             _move(grading / step / old / assignment, grading / step / new / assignment)
-        if (grading / "autograded" / new / assignment).is_dir():
-            grading_state.outdate_feedback(course, assignment, new)
         _move(grading / "submitted" / old / assignment, grading / "submitted" / new / assignment)
 
 

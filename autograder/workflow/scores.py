@@ -9,12 +9,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grades import enrollment, entered, score_log, status, text
+from autograder.grades import enrollment, entered, released, score_log, status, text
 from autograder.grades.record import ClassGrades, waiting_lines
 from autograder.grades.score_log import Change, Value
 from autograder.nbgrader_ext import publishing
 from autograder.submissions.student_ids import key
-from autograder.workflow import enrolled, grades, grading_state, late_days, sources, team_feedback
+from autograder.workflow import enrolled, feedback, grades, grading_state, late_days, sources, team_feedback
 from autograder.workflow.course import Course, CourseError
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
@@ -108,9 +108,6 @@ def enter(
     """Record all the requests that change something, or none if that fails. The caller holds the grading lock."""
     changes = plan(rows, requests, by, file)
     score_log.append(course.grading / score_log.ENTERED, changes)
-    for change in changes:
-        if (course.grading / "feedback" / change.student / change.assignment).is_dir():
-            grading_state.outdate_feedback(course, change.assignment, change.student)
     return changes
 
 
@@ -159,8 +156,7 @@ def follow_ups(course: Course, assignment: str, changes: Sequence[Change]) -> It
     teams = [team for team in enrollment.teams(course.grading, assignment) if students.intersection(map(key, team))]
     if teammates := sorted(member for team in teams for member in team if key(member) not in students):
         yield _("This doesn't apply to their teammates: {names}.", names=", ".join(teammates))
-    if any(grading_state.outdated_marker(course, assignment, change.student).exists() for change in changes):
-        yield _("Some feedback pages are outdated. Run `faultlab feedback {name}` to update them.", name=assignment)
+    feedback.refresh(course, assignment, [change.student for change in changes])
     yield from late_days.settle(course)
 
 
@@ -207,8 +203,8 @@ def feedback_lines(course: Course, assignment: str) -> list[str]:
 
 
 def publish(course: Course) -> set[str]:
-    """Put every student's entries in a shared exchange. Returns the normalized IDs of those it can't reach."""
-    changes = score_log.read(course.grading / score_log.ENTERED) if course.role == "staff" else []
+    """Put every student's released entries in a shared exchange. Returns the normalized IDs of those it can't reach."""
+    changes = released.changes(course.grading) if course.role == "staff" else []
     if not changes:
         return set()
     # A student's progress needs the exams in course.toml.

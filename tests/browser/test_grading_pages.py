@@ -173,6 +173,8 @@ def autograded(page, formgrader, collected, photograph):
     row_of(formgrader).locator("td.num-submissions a").click()
     said = press(formgrader, formgrader.locator("td.autograde a"))
     formgrader.locator("td.status", has_text="needs manual grading").wait_for()
+    # This student has no name, which nbgrader shows as "None, None".
+    assert formgrader.locator("td.student-name a").inner_text() == formgrader.locator("td.student-id").inner_text()
     photograph(page, "grading-autograded")
     return said
 

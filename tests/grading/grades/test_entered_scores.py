@@ -13,7 +13,7 @@ from autograder.grades.enrollment import Enrollment
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.manual_grading import handlers
 from autograder.nbgrader_ext import registration, score_audit
-from autograder.workflow import instructor, scores
+from autograder.workflow import instructor
 from tests.commands import faultlab
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
@@ -79,8 +79,8 @@ def history(*arguments):
 def test_an_entered_score_replaces_the_notebook_and_its_penalty_until_it_is_cleared(tiny):
     output = faultlab("score", "counter", "--student", "BOB", "90%")
     assert "bob: 9 of 10. This overrides the notebook: 2.5 of 10" in output
-    assert "instead of these students' notebooks: bob (9 of 10)" in faultlab("grade", "counter")
     assert "score of 9 of 10 was entered manually" in tiny.page("bob")
+    assert "these students' notebooks: bob (9 of 10)" in faultlab("grade", "counter", "--student", "bob", "--again")
     assert column("score", "--assignment", "counter") == {"ann": "5.0", "bob": "9.0", "cat": "", "dan": ""}
     assert column("late_submission_penalty", "--assignment", "counter")["bob"] == "0.0"
     assert "counts again: 2.5 of 10" in faultlab("score", "counter", "--student", "bob", "--clear")
@@ -282,7 +282,7 @@ def test_a_student_on_a_hub_gets_their_own_scores_without_the_reason(tiny, monke
     faultlab("score", "oral", "--student", "cat", "5")
     course = tiny.course()
     monkeypatch.setattr(type(course), "role", "staff")
-    assert scores.publish(course) == {"cat"}
+    assert "you grade it: cat." in faultlab("feedback", "oral")
     [mailbox] = (course.exchange / "feedback").glob("*.json")
     assert "coached" not in mailbox.read_text()
     [sent] = (course.exchange / "inbound").glob("ann+*")

@@ -12,7 +12,7 @@ from nbformat.v4 import new_code_cell, new_markdown_cell
 
 from autograder.grades import enrollment
 from autograder.manual_grading import handlers, scores, shared
-from autograder.workflow import grading_state, instructor, sources
+from autograder.workflow import feedback, instructor, sources
 from autograder.workflow import scores as workflow_scores
 
 pytestmark = [pytest.mark.sandbox, pytest.mark.essential]
@@ -82,14 +82,14 @@ def states(opened):
 
 def test_a_grade_reaches_the_gradebook_and_the_feedback_in_the_students_language(tiny, ask, save):
     course = tiny.course()
-    instructor.give_feedback(course, "counter", "bob")
+    feedback.deliver(course, "counter", "bob")
     opened = ask("open", student="bob")
     assert "Because memory ends." in opened["answer"]["cells"] and "Counter" in opened["answer"]["code"]
     save(opened, 4, earned=[3, 1], comment="Almost.")
     assert ask("open", student="bob")["grade"] == {"score": 4, "earned": [3, 1], "comment": "Almost."}
     assert (tiny.grades()["bob"]["score"], tiny.grades()["bob"]["status"]) == (9, "graded")
-    assert grading_state.needs_feedback(course, "counter", "bob")
-    instructor.give_feedback(course, "counter", "bob")
+    assert ask("open", student="bob")["unreleased"]
+    feedback.deliver(course, "counter", "bob")
     assert "Almost.\n\n✓ 3/3 Причина\n◐ 1/2 Цена" in tiny.page("bob")
     assert ask("overview")["assignments"][0]["questions"] == [{**QUESTION, "title": "Limits", "done": 1, "total": 3}]
     save(ask("open", student="bob"), None)
@@ -161,7 +161,7 @@ def test_a_score_and_comment_count_only_for_the_answer_that_earned_them(tiny, as
     submit(tiny, "ann", tiny.filled(why="The first answer."))
     save(ask("open", student="ann"), 3, earned=[3, 0], comment="Well argued.")
     submit(tiny, "ann", tiny.filled(why="I don't know."))
-    instructor.give_feedback(tiny.course(), "counter", "ann")
+    feedback.deliver(tiny.course(), "counter", "ann")
     assert tiny.grades()["ann"]["score"] == 5
     assert "Well argued." not in tiny.page("ann") and "this score isn't final" in tiny.page("ann")
     assert "answers by ann changed" in workflow_scores.changed_answer_notes(tiny.course(), "counter", ["ann", "bob"])[0]

@@ -12,7 +12,7 @@ from autograder.manual_grading.questions import Question
 from autograder.nbgrader_ext import explanation
 from autograder.nbgrader_ext.feedback import FeedbackExporter
 from autograder.submissions.sanitize import harmless
-from autograder.workflow import instructor
+from autograder.workflow import feedback
 from faultlab.checks.judging.results import summary
 from tests.commands import faultlab
 
@@ -92,7 +92,7 @@ def team(tiny):
 
 
 def summary_for(tiny, student):
-    instructor.give_feedback(tiny.course(), "counter", student)
+    feedback.deliver(tiny.course(), "counter", student)
     head = tiny.page(student).partition("<body>")[2].partition("<main>")[0]
     return " ".join(html.unescape(re.sub("<[^>]*>", " ", head)).split())
 

@@ -29,7 +29,7 @@ from traitlets.config import Config
 
 from autograder.nbgrader_ext import activation, database, literal_paths, patches, pipeline
 from autograder.nbgrader_ext.exchange import Collect
-from autograder.workflow import instructor, sources
+from autograder.workflow import feedback, instructor, sources
 from autograder.workflow.course import CourseError
 
 NAME = "<b>Lee</b>\"'<script>alert(1)</script>"
@@ -126,7 +126,7 @@ def test_converters_use_our_writer_and_our_list_of_files(tiny, course, monkeypat
     written, write = [], patches.atomic_write
     monkeypatch.setattr(patches, "atomic_write", lambda *given: written.append(given[0].name) or write(*given))
     instructor.autograde(course, "counter", "fay", ahead=[])
-    instructor.give_feedback(course, "counter", "fay")
+    feedback.deliver(course, "counter", "fay")
     assert written == ["counter.ipynb", "counter.ipynb", "counter.html"]
     assert not (tiny.root / "grading/autograded/fay/counter/env").exists()
     assert pipeline.is_complete(tiny.root / "grading/autograded/fay/counter", ["counter"])

@@ -53,7 +53,7 @@ def edit_syllabus(old, new):
 def test_a_corrected_time_frees_late_days_for_other_work(school):
     assert grading_state.rows(school.course(), (PAIR, "cat"))[0]["score"] == 2.5
     Path("times.csv").write_text(f"student,submitted\ncat,{DUE[SOLO]}")
-    assert f"faultlab feedback {PAIR}" in faultlab("import", "--times", "times.csv", "--assignment", SOLO)
+    assert f"have changed for {PAIR}" in faultlab("import", "--times", "times.csv", "--assignment", SOLO)
     assert grading_state.rows(school.course(), (PAIR, "cat"))[0]["score"] == 5
 
 
@@ -61,14 +61,14 @@ def test_commands_print_the_score_with_its_free_days():
     score = "5 of 10 (2 d late; free late days used: 2)"
     faultlab("score", SOLO, "--student", "cat", "7")
     assert f"counts again: {score}" in faultlab("score", SOLO, "--student", "cat", "--clear")
-    assert f"cat ... {score}" in faultlab("grade", SOLO)
+    assert f"cat ... {score}" in faultlab("grade", SOLO, "--again")
 
 
-def test_a_page_that_charges_days_for_work_that_is_now_on_time_is_outdated(school):
+def test_a_page_that_charges_days_for_work_that_is_now_on_time_is_replaced(school):
     """A student on a hub gets their balance from the pages."""
     edit_syllabus(str(DUE[SOLO]), "2026-04-01 12:00")
-    assert f"faultlab feedback {SOLO}" in faultlab("grade", SOLO)
-    assert grading_state.needs_feedback(school.course(), SOLO, "cat")
+    faultlab("grade", SOLO)
+    assert "Free late days used" not in Path("grading/feedback/cat", SOLO, f"{SOLO}.html").read_text("utf-8")
 
 
 def test_formgrader_opens_despite_a_conflicting_due_date(school):

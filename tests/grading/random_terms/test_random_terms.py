@@ -18,7 +18,7 @@ from autograder.grades import score_log, score_summary
 from autograder.judge.job import Job
 from autograder.nbgrader_ext.formgrader_scores import PenalizedAPI
 from autograder.reports.overview.page import Overview
-from autograder.workflow import grading_state, instructor
+from autograder.workflow import feedback, grading_state, instructor
 from tests.commands import faultlab
 from tests.grading.random_terms.oracle import DUE, SOLO
 from tests.grading.random_terms.term import Term
@@ -151,6 +151,7 @@ def check_progress(term):
 def check_pages(term, name):
     course = term.tiny.course()
     overview = {row["student_id"]: row["score"] for row in Overview(course, name).learners}
+    feedback.refresh(course, name, term.oracle.students)  # any page that this leaves has to be current
     formgrader = PenalizedAPI(course.api.coursedir, config=course.config)
     listed = {row["student"]: row["score"] for row in formgrader.get_submissions(name)}
     for student in term.oracle.students:
@@ -158,9 +159,8 @@ def check_pages(term, name):
         assert overview.get(student) == near(grade.score)
         if grade.notebook_score is None:
             continue
-        assert listed[student] == formgrader.get_submission(name, student)["score"] == near(grade.notebook_score)
-        if grading_state.needs_feedback(course, name, student):  # so any other page has to be current
-            instructor.give_feedback(course, name, student)
+        counted = "excused" if grade.is_excused else pytest.approx(grade.score, abs=0.0051)
+        assert listed[student] == formgrader.get_submission(name, student)["score"] == counted
         path = Path("grading/feedback", student, name, f"{name}.html")
         page = path.read_text(encoding="utf-8")
         headline = float(re.search(r"<[bs]>([\d.]+) of 10 points", page)[1])

@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from autograder.submissions import timestamps
-from autograder.workflow import grading_state, instructor, locking
+from autograder.workflow import instructor, locking
 
 WHEN = "2026-01-18 {:02}:00:00"
 
@@ -86,17 +86,6 @@ def test_the_time_that_a_person_wrote_down_decides(tiny):
     assert "grading the files in" in collect(tiny)["mail"] and path.read_text().startswith("mailed")
     tiny.hand_in("mail", b"sent at eleven", when=WHEN.format(11))
     assert "older files were moved" in collect(tiny)["mail"] and path.read_text() == "sent at eleven"
-
-
-def test_a_time_that_cannot_be_read_is_named(tiny):
-    path = by_hand(tiny, "words", "{}")
-    (path.parent / "timestamp.txt").write_text("in time")
-    tiny.hand_in("other", b"{}")
-    course = tiny.course()
-    collected = instructor.collect(course, "counter")
-    assert all(grading_state.needs_grading(course, "counter", student) for student in ("words", "other"))
-    (remark,) = instructor.submission_notes(course, "counter", ["words", "other"], collected.version_notes)
-    assert remark.startswith("words: ") and "unreadable-timestamp.txt doesn't contain a valid timestamp" in remark
 
 
 def test_an_interrupted_collection_leaves_no_half_submission(tiny, monkeypatch):

@@ -89,7 +89,8 @@ def test_a_new_date_or_policy_updates_penalties_and_feedback_without_regrading(c
     faultlab("grade", "counter")
     assert stored(course, "score") == 4 and course.page("ann") != page
     write(course, "2026-01-03 15:00", PER_DAY)
-    assert "Run `faultlab feedback counter`" in faultlab("deadline", "counter") and stored(course, "score") == 4.5
+    faultlab("deadline", "counter")
+    assert stored(course, "score") == 4.5
     faultlab("deadline", "counter", "--extend", "1d", "--student", "ann")
     assert stored(course, "score") == 5 and "2026-01-04 15:00 MSK" in faultlab("progress")
     assert course.record("ann") == record

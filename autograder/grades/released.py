@@ -1,0 +1,93 @@
+"""What staff have released to each student. The gradebook and `scores/entered.jsonl` also hold drafts.
+
+grading/history/<student>/<assignment>/released.json  the manual scores and comments on the student's page
+grading/scores/released.jsonl                         a score log with the released changes to entered scores
+"""
+
+import json
+from collections.abc import Iterable, Sequence
+from functools import lru_cache
+from pathlib import Path
+from typing import NamedTuple
+
+from autograder.grades import score_log
+from autograder.grades.score_log import Change
+from autograder.submissions import files
+from autograder.submissions.student_ids import key
+from faultlab.atomic import atomic_write
+
+LOG = "scores/released.jsonl"
+Marks = frozenset[str]  # from `score_mark` and `comment_mark`
+
+
+class Page(NamedTuple):
+    """The last feedback that was delivered."""
+
+    marks: Marks = frozenset()
+    fingerprint: str = ""  # of the grade that it was rendered from
+
+
+def score_mark(cell: str, score: float | None, extra_credit: float | None) -> str:
+    """Return a digest of a cell's manual score and extra credit, or "" if it has neither."""
+    if score is None and not extra_credit:
+        return ""
+    return _digest(cell, None if score is None else float(score), float(extra_credit or 0))
+
+
+def comment_mark(cell: str, comment: str | None) -> str:
+    return _digest(cell, comment) if comment else ""
+
+
+def _digest(*values: str | float | None) -> str:
+    return files.digest(json.dumps(values).encode())[:16]
+
+
+def read_page(grading: Path, assignment: str, student: str) -> Page:
+    """If the file is missing or damaged, nothing counts as released."""
+    try:
+        stored = json.loads(_path(grading, assignment, student).read_bytes())
+        return Page(frozenset(stored["marks"]), stored["fingerprint"])
+    except OSError, ValueError, KeyError, TypeError:
+        return Page()
+
+
+def write_page(grading: Path, assignment: str, student: str, page: Page) -> None:
+    path = _path(grading, assignment, student)
+    path.parent.mkdir(parents=True, exist_ok=True)
+    atomic_write(path, json.dumps({"marks": sorted(page.marks), "fingerprint": page.fingerprint}))
+
+
+def _path(grading: Path, assignment: str, student: str) -> Path:
+    return grading / "history" / student / assignment / "released.json"
+
+
+def changes(grading: Path) -> Sequence[Change]:
+    """Return the released changes to entered scores, oldest first."""
+    try:
+        stat = (grading / LOG).stat()
+    except FileNotFoundError, NotADirectoryError:
+        return ()
+    return _read(grading / LOG, (stat.st_size, stat.st_ctime_ns))
+
+
+@lru_cache(maxsize=1)  # called for every feedback page; `_version` only invalidates the cache
+def _read(path: Path, _version: tuple[int, int]) -> Sequence[Change]:
+    return score_log.read(path)
+
+
+def unreleased_changes(grading: Path) -> list[Change]:
+    """Return the latest change to each entered score, if it differs from what the student can see."""
+    shown = _latest(changes(grading))
+    latest = _latest(score_log.read(grading / score_log.ENTERED))
+    differing = [(change, shown.get(pair)) for pair, change in latest.items() if change != shown.get(pair)]
+    return [change for change, old in differing if old or change.new is not None]
+
+
+def release_changes(grading: Path, assignment: str, students: Iterable[str]) -> None:
+    pairs = {(assignment, key(student)) for student in students}
+    chosen = [change for change in unreleased_changes(grading) if (change.assignment, key(change.student)) in pairs]
+    score_log.append(grading / LOG, chosen)
+
+
+def _latest(log: Iterable[Change]) -> dict[tuple[str, str], Change]:
+    return {(change.assignment, key(change.student)): change for change in log}

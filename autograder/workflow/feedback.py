@@ -1,0 +1,155 @@
+"""Writes and delivers feedback pages.
+
+1. A page is rendered from the grade record each time that it's delivered, so what's delivered is never outdated.
+2. On a shared exchange, it has only the manual scores, comments, and entered scores that staff have released
+   (`grades/released.py`). A private exchange delivers only to its owner, so nothing is held back there.
+3. A page is outdated if the grade's fingerprint has changed since. `refresh` replaces it, unless it's waiting for a
+   release: grading one student's work mustn't change the page of another, whose marks are being revised.
+"""
+
+from collections import defaultdict
+from collections.abc import Iterable
+from pathlib import Path
+
+from autograder.context import override
+from autograder.grades import released, status, waiting
+from autograder.grades.record import ClassGrades, Grade
+from autograder.submissions import files
+from autograder.submissions.student_ids import key
+from autograder.workflow import grades, grading_state, team_feedback
+from autograder.workflow.course import Course, run_step
+from faultlab.i18n import N_, _
+
+MARKS = """
+SELECT submitted_assignment.student_id, base_cell.name, {columns}
+FROM assignment
+JOIN submitted_assignment ON submitted_assignment.assignment_id = assignment.id
+JOIN submitted_notebook ON submitted_notebook.assignment_id = submitted_assignment.id
+JOIN {table} ON {table}.notebook_id = submitted_notebook.id
+JOIN base_cell ON base_cell.id = {table}.cell_id
+WHERE assignment.name = :assignment AND COALESCE({columns}, NULL) IS NOT NULL
+"""
+
+
+def deliver(course: Course, assignment: str, student: str, release: bool = False) -> list[Path]:
+    """Render and deliver a student's pages, and return them. With `release`, they get all the marks so far."""
+    from nbgrader.converters import GenerateFeedback
+
+    from autograder.nbgrader_ext import grades as record
+    from autograder.nbgrader_ext import unreleased
+
+    course.require_staff()
+    grading, is_shared = course.grading, course.role == "staff"
+    marks = _marks(course, assignment, student)[student]
+    if is_shared and not release:
+        marks &= released.read_page(grading, assignment, student).marks
+    # The fingerprint comes last, so that an interruption leaves the page outdated.
+    released.write_page(grading, assignment, student, released.Page(marks))
+    view = unreleased.Visible(assignment, student, marks, released.changes(grading)) if is_shared else None
+    with override(unreleased.visible, view):
+        grade = record.of_student(course.config, course.api.coursedir.db_url, assignment, student)
+        run_step(course, GenerateFeedback, assignment, student, force=True)
+    run_step(course, course.api.exchange.ReleaseFeedback, assignment, student, is_rendered=True)
+    team_feedback.deliver(course, assignment, student)
+    released.write_page(grading, assignment, student, released.Page(marks, _fingerprint(grade)))
+    return sorted((grading / "feedback" / student / assignment).glob("*.html"))
+
+
+def refresh(course: Course, assignment: str, students: Iterable[str]) -> list[list[Path]]:
+    """Deliver the pages that are `due`, and return each student's."""
+    return [deliver(course, assignment, student) for student in due(course, assignment, students)]
+
+
+def due(course: Course, assignment: str, students: Iterable[str]) -> list[str]:
+    """Return those of `students` whose graded work has no page, or an outdated one that needs no release."""
+    graded = set(grading_state.graded_students(course, assignment))
+    students = [student for student in students if student in graded]
+    if not students:
+        return []
+    outdated = _outdated(course, assignment, grades.read(course, assignment))
+    if course.role == "staff":
+        held = _with_new_marks(course, assignment) | _with_new_entries(course)[assignment]
+        outdated = {student for student in outdated if key(student) not in held}
+    return [student for student in students if student in outdated or _lacks_page(course, assignment, student)]
+
+
+def has_new_marks(course: Course, assignment: str) -> bool:
+    """Return whether anyone's manual scores or comments differ from those on their page."""
+    return bool(_with_new_marks(course, assignment))
+
+
+def reminders(course: Course, record: ClassGrades) -> list[str]:
+    """Return a line for each assignment in which a hub's students see something other than `record`."""
+    if course.role != "staff":
+        return []
+    entered = _with_new_entries(course)
+    names = dict.fromkeys(grade.assignment for grade in record.grades)
+    behind = [name for name in names if entered[name] or _outdated(course, name, record)]
+    text = N_("Students can't see the latest changes to {name} yet. To release them, run `faultlab feedback {name}`.")
+    return [_(text, name=name) for name in behind]
+
+
+def _outdated(course: Course, assignment: str, record: ClassGrades) -> set[str]:
+    if not (students := grading_state.graded_students(course, assignment)):
+        return set()
+    marks = _marks(course, assignment)
+    grade_of = record.of(assignment) if course.syllabus.uses(assignment) else {}
+    current = {student: released.Page(marks[student], _fingerprint(grade_of.get(student))) for student in students}
+    return {name for name, page in current.items() if released.read_page(course.grading, assignment, name) != page}
+
+
+def _with_new_marks(course: Course, assignment: str) -> set[str]:
+    """Return normalized IDs."""
+    marks, students = _marks(course, assignment), grading_state.graded_students(course, assignment)
+    return {key(name) for name in students if released.read_page(course.grading, assignment, name).marks != marks[name]}
+
+
+def _with_new_entries(course: Course) -> defaultdict[str, set[str]]:
+    """Return normalized IDs by assignment."""
+    students = defaultdict(set)
+    for change in released.unreleased_changes(course.grading):
+        students[change.assignment].add(key(change.student))
+    return students
+
+
+def _lacks_page(course: Course, assignment: str, student: str) -> bool:
+    for name in course.expected(assignment):
+        page = course.grading / "feedback" / student / assignment / f"{name}.html"
+        notebook = course.grading / "autograded" / student / assignment / f"{name}.ipynb"
+        if notebook.is_file() and not (page.is_file() and page.stat().st_mtime >= notebook.stat().st_mtime):
+            return True
+    return False
+
+
+def _fingerprint(grade: Grade | None) -> str:
+    """Digest what a page says about a grade. Work for an assignment that the course doesn't use has none."""
+    if grade is None:
+        return "none"
+    work = grade.notebook
+    times = [work.row[name] for name in ("timestamp", "duedate", "extension")]
+    numbers = [*work.late, work.penalty, work.score or 0, *sorted(part.score for part in work.parts)]
+    doubt = grade.waiting.cause.status if grade.waiting else None
+    if doubt in (*status.STATUSES, waiting.FREE_DAYS.status):  # these can depend on work that a page doesn't know about
+        doubt = None
+    facts = [grade.student, grade.entry and grade.entry.new, doubt, *times, *(f"{number:.4f}" for number in numbers)]
+    return files.digest(repr(facts).encode())[:16]
+
+
+def _marks(course: Course, assignment: str, student: str | None = None) -> defaultdict[str, released.Marks]:
+    """Return the marks in the gradebook by student. nbgrader's models would take minutes to read a large class."""
+    import sqlalchemy
+
+    query = f"{MARKS} AND submitted_assignment.student_id = :student" if student else MARKS
+    sources = [
+        ("grade", "manual_score, extra_credit", released.score_mark),
+        ("comment", "manual_comment", released.comment_mark),
+    ]
+    marks: defaultdict[str, released.Marks] = defaultdict(frozenset)
+    engine = sqlalchemy.create_engine(str(course.config.CourseDirectory.db_url), poolclass=sqlalchemy.NullPool)
+    with engine.connect() as connection:
+        for table, columns, mark_of in sources:
+            statement = sqlalchemy.text(query.format(table=table, columns=columns))
+            for name, *values in connection.execute(statement, {"assignment": assignment, "student": student}):
+                if mark := mark_of(*values):
+                    marks[name] |= {mark}
+    return marks
