@@ -56,8 +56,9 @@ def _add_holds(plan: Planner) -> None:
         for arrival in review.arrivals.values():
             if arrival.held:
                 holds.add(plan.saved, arrival.key, holds.digest_of_work(arrival.work))
-        for student in review.with_newer_work():
-            plan.saved._held.setdefault(f"{student}/{review.assignment}", "")
+        for student, time in review.missing_work().items():
+            if (key := f"{student}/{review.assignment}") not in plan.saved._held:
+                holds.add(plan.saved, key, holds.digest_of_time(time))
     for key, digest in plan.refusals.items():
         holds.add(plan.saved, key, digest)
 
@@ -69,11 +70,14 @@ def _end_holds(review: Review) -> None:
             continue
         if review.force:
             holds.dismiss(review.saved, review.members(arrival.student), review.assignment)
-        elif arrival.key in held:
-            # Without a digest, the hold came from a worksheet, so it takes one to show that this is the latest work.
-            is_the_held_work = held[arrival.key] == arrival.digest if held[arrival.key] else review.timing.is_complete
-            if arrival.is_placed or is_the_held_work:
-                del held[arrival.key]
+        elif arrival.is_placed or held.get(arrival.key) == arrival.digest:
+            held.pop(arrival.key, None)
+    for student, dates in review.timing.dates.items():
+        key = f"{student}/{review.assignment}"
+        # If the worksheet still shows that work is missing, `_add_holds` holds it again.
+        is_checked = review.timing.is_complete or student in review.new_times
+        if is_checked and held.get(key) == holds.digest_of_time(f"{dates.submitted} UTC"):
+            del held[key]
 
 
 def _save_receipts(review: Review) -> None:

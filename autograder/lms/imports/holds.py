@@ -108,6 +108,11 @@ def digest_of_work(work: Work) -> str:
         return ""
 
 
+def digest_of_time(time: str) -> str:
+    """Identify work that we know of only from a worksheet."""
+    return hashlib.sha256(time.encode()).hexdigest()
+
+
 def hold_all(course: Course, files: list[File], assignment: str | None, student: str | None) -> list[str]:
     """After an import has failed as a whole, hold the new work that enrolled students have in it. Returns notes."""
     people = records.everybody(Records.read(course).people, records.students(course), course.grading / "submitted")

@@ -165,6 +165,8 @@ class Planner:
                 is_attachment = parcel.sender is None and (sender, name) in plan  # ann.pdf beside ann.ipynb
                 if sender in self.people.known and not (is_attachment or key(sender) in self._left_out(name)):
                     self.refusals[f"{sender}/{name}"] = holds.digest_of(parcel)
+                    if name == self.timing.assignment:
+                        self.timing.dates.pop(sender, None)  # they describe this work, not the earlier version
 
     @property
     def _has_roster(self) -> bool:

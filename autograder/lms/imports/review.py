@@ -6,6 +6,7 @@ student, and the instructor is told what to supply.
 
 import datetime
 import errno
+import math
 from collections.abc import Container
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -191,18 +192,15 @@ class Review:
             elif dates.due or self.timing.is_complete:
                 self.saved._ungranted.discard(f"{student}/{self.assignment}")
 
-    def with_newer_work(self) -> list[str]:
-        """Return the students for whom the worksheet lists a submission that the import doesn't have."""
-        students = []
+    def missing_work(self) -> dict[str, str]:
+        """Return the time of each submission that's in the worksheet, but that no import is known to have had."""
+        missing = {}
         for student, time in self.ignored_times.items():
-            if student in self.arrivals:
-                is_download_older = self.timing.newer_by_s.get(student, 0) < -CLEARLY_LATER_S
-                is_newer = is_download_older and time > self.arrivals[student].current.time > ""
-            else:
-                is_newer = self.timing.is_complete and time > self.current(student).time
-            if is_newer:
-                students.append(student)
-        return students
+            is_in_download = abs(self.timing.newer_by_s.get(student, math.inf)) <= UPLOAD_S
+            is_imported = any(version.endswith(f" {time}") for version in self.versions(student))
+            if self.timing.is_complete and time > self.current(student).time and not (is_in_download or is_imported):
+                missing[student] = time
+        return missing
 
     def _listed_times(self, students: list[str]) -> set[str]:
         times = (self.timing.of(student, self.assignment).submitted for student in students)

@@ -120,6 +120,30 @@ def test_a_rejected_import_holds_only_its_new_work(school):
     assert not held(school)
 
 
+def test_the_time_of_an_unreadable_resubmission_doesnt_reach_the_earlier_work(school):
+    school("import", school.download({"ann.ipynb": "draft"}), *times("ann,2026-03-01 10:00"))
+    write_truncated(school, "in/ann.ipynb")
+    school.write(Path("in/bob.ipynb"), school.work())
+    school("import", "in", *times("ann,2026-03-04 10:00\nbob,2026-03-04 10:00"), status=1)
+    assert (held(school), moodle.late_days(school)) == ({"ann/counter"}, {"ann": 0, "bob": 2})
+
+
+@pytest.mark.parametrize("is_dismissed", [False, True])
+def test_a_later_time_in_the_worksheet_holds_the_grade_unless_the_download_confirms_it(school, is_dismissed):
+    first = [Sent("ann", 1, -30), Sent("bob", 2, -20), Sent("cat", 3, -10)]
+    second = [Sent("ann", 1, -29), *first[1:]]
+    school("import", download(school, first), *worksheet(first))
+    for rows in (second, first):
+        school("import", "moodle.zip", *worksheet(rows))
+        assert held(school) == {"ann/counter"}
+    if is_dismissed:
+        school(*DISMISS)
+    else:
+        download(school, second)  # she had submitted the same notebook again
+    school("import", "moodle.zip", *worksheet(second))
+    assert not held(school)
+
+
 def test_canvas_or_the_instructor_vouches_for_work_without_a_time(school):
     school("import", school.download({"leeann_5_901_x.ipynb": "a", "leebob_LATE_6_902_x.ipynb": "b", "cat.ipynb": "c"}))
     assert on_time(school) == {"ann"}
