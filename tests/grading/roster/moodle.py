@@ -98,7 +98,7 @@ def exported(school, column="Grade"):
 
 def stored():
     files = (path for path in Path("grading").rglob("*") if path.is_file())
-    return {path: path.read_bytes() for path in files if path.name not in (".lock", "log.txt")}
+    return {path: path.read_bytes() for path in files if not path.name.endswith((".lock", "log.txt"))}
 
 
 def late_days(school):
