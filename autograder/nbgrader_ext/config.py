@@ -1,7 +1,7 @@
 """The file that nbgrader loads. `activation` decides whether it applies, and `settings` has the values.
 
-A copy is installed as the environment's `etc/jupyter/nbgrader_config.py`. An older environment's file loads it from
-this path instead, so it must not move.
+A copy is installed in the environment's `etc/jupyter/faultlab_nbgrader`, where `startup` makes nbgrader look. An older
+environment's file loads it from this path instead, so it must not move.
 
 nbgrader only logs an error in this file, and would go on to run submissions outside the sandbox. The handler below
 turns autograding off. It uses none of our code, since that's what failed, so it affects the environment's other

@@ -109,6 +109,11 @@ def test_the_wheel_carries_what_a_reader_opens_and_the_grader_needs(wheel):
     assert answers and not set(answers) - names
 
 
+def test_the_wheel_overwrites_no_file_that_other_courses_use(wheel):
+    shared = [name.partition(".data/data/")[2] for name in zipfile.ZipFile(wheel).namelist() if ".data/data/" in name]
+    assert shared and all("faultlab" in name for name in shared)
+
+
 def test_the_first_command_lays_the_course_out(reader):
     assert f"Set up the course in {reader.folder}." in reader.said
     assert f"work/{NAME}/{NAME}.ipynb" in reader.said

@@ -16,11 +16,10 @@ pytestmark = pytest.mark.slow
 
 ROOT = Path(__file__).parents[3]
 SHARED_DATA = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["hatch"]["build"]["targets"]["wheel"]
-(INSTALLED,) = (path for path, to in SHARED_DATA["shared-data"].items() if to == "etc/jupyter/nbgrader_config.py")
+INSTALLED_AS = SHARED_DATA["shared-data"]["autograder/nbgrader_ext/config.py"].removeprefix("etc/jupyter/")
 OLD_LOADER = "import autograder\nload_subconfig({!r}, path=autograder.__path__[0])"
-# The environment's `nbgrader_config.py`, by the release that installed it.
-LOADERS = {
-    "current": (ROOT / INSTALLED).read_text("utf-8"),
+# The environment's `nbgrader_config.py`, by the release that installed it. The current one leaves that name alone.
+OLD_LOADERS = {
     "4a4212a1": OLD_LOADER.format("nbgrader_ext/config.py"),
     "e7b4640": OLD_LOADER.format("nbgrader_config.py"),
 }
@@ -71,20 +70,27 @@ class Machine:
         self.tiny, self.folder = tiny, folder
         self.escaped = folder / "escaped"
         self.package = folder / "packages" / "autograder"
-        self.loader = folder / "etc" / "nbgrader_config.py"
+        self.etc = folder / "etc"
+        self.loader = self.etc / INSTALLED_AS
         self.course_file = tiny.root / "nbgrader_config.py"
         shutil.copytree(ROOT / "autograder", self.package, ignore=shutil.ignore_patterns("answers"))
-        self.loader.parent.mkdir()
-        self.loader.write_text(LOADERS["current"])
+        self.loader.parent.mkdir(parents=True)
+        shutil.copy(self.package / "nbgrader_ext" / "config.py", self.loader)
         tiny.hand_in("ann", tiny.filled(more=[f"open({str(self.escaped)!r}, 'w').close()"]))
         sources.register(tiny.course(), "counter")
         instructor.collect(tiny.course(), "counter")
         self.course_file.write_text(f"c.JudgeExecute.private_dir = {str(tiny.root / 'private')!r}\n{FOLDERS}")
 
+    def install(self, release):
+        if release != "current":
+            self.loader.unlink()
+        if release in OLD_LOADERS:
+            (self.etc / "nbgrader_config.py").write_text(OLD_LOADERS[release])
+
     def grade(self, grader):
         environment = {name: value for name, value in self.tiny.environment.items() if not name.startswith("JUPYTER")}
         environment["PYTHONPATH"] = str(self.package.parent)
-        command = [sys.executable, "-c", PRELUDE + GRADERS[grader], self.loader.parent]
+        command = [sys.executable, "-c", PRELUDE + GRADERS[grader], self.etc]
         return subprocess.run(command, cwd=self.tiny.root, env=environment, capture_output=True, text=True, timeout=200)
 
     @property
@@ -115,7 +121,7 @@ def machine(tmp_path, tiny_class, empty_gradebook, monkeypatch):
     ],
 )
 def test_grading_stops_if_a_module_of_the_configuration_is_missing(machine, grader, loader):
-    machine.loader.write_text(LOADERS[loader])
+    machine.install(loader)
     (machine.package / "nbgrader_ext" / "activation.py").unlink()
     machine.assert_refuses(grader, "activation")
 
@@ -147,7 +153,16 @@ def test_nbgrader_finds_no_submission_without_the_environments_file(machine):
 @pytest.mark.sandbox
 @pytest.mark.parametrize(("grader", "loader"), [("faultlab", None), ("nbgrader", "4a4212a1"), ("nbgrader", "e7b4640")])
 def test_the_sandbox_is_used_with_an_older_file_and_faultlab_needs_none(machine, grader, loader):
-    machine.loader.write_text(LOADERS[loader]) if loader else machine.loader.unlink()
+    machine.install(loader)
     done = machine.grade(grader)
     assert done.returncode == 0, done.stderr
+    assert machine.is_graded and not machine.escaped.exists()
+
+
+@pytest.mark.sandbox
+def test_other_courses_keep_the_environments_own_file_and_the_sandbox_is_still_used(machine):
+    (machine.etc / "nbgrader_config.py").write_text("print('the other courses settings')")
+    done = machine.grade("nbgrader")
+    assert done.returncode == 0, done.stderr
+    assert "the other courses settings" in done.stdout
     assert machine.is_graded and not machine.escaped.exists()

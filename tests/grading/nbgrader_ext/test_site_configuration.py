@@ -37,7 +37,7 @@ def site(tmp_path, monkeypatch):
     for folder in (site.course / "exercises/en/counter", site.other / "source", site.exchange):
         folder.mkdir(parents=True)
     (site.course / ".faultlab.json").write_text("{}")
-    write(site.environment, LOADER)
+    write(site.environment / "faultlab_nbgrader", LOADER)
     write(site.other, "c.CourseDirectory.course_id = 'algebra'")
     monkeypatch.setattr(paths, "SYSTEM_CONFIG_PATH", [str(site.system)])
     monkeypatch.setattr(paths, "ENV_CONFIG_PATH", [str(site.environment)])
