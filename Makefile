@@ -153,6 +153,6 @@ set-repository: setup-lab ## Set the repository's public address to URL and rebu
 	@$(RUN) -m faultlab.authoring.badge "$(URL)"
 	@$(RUN) -m faultlab.authoring.build
 
-clean: ## Delete .venv, build output, and caches, but keep work/, grading/, and build/source/.
-	@rm -rf $(VENV) $(filter-out build/source,$(wildcard build/*)) .mypy_cache .pytest_cache .ruff_cache .hypothesis
+clean: ## Delete .venv, build output, and caches, but keep work/, grading/, build/source/, and its backup, build/earlier/.
+	@rm -rf $(VENV) $(filter-out build/source build/earlier,$(wildcard build/*)) .mypy_cache .pytest_cache .ruff_cache .hypothesis
 	@find . -name __pycache__ -type d -prune -exec rm -rf {} +

@@ -298,3 +298,10 @@ install.index_url='https://new.example/simple'
         "SSL_CERT_FILE": "/etc/ours.pem",
     }
     assert uv_settings("") == {}
+
+
+def test_make_clean_keeps_whatever_may_have_an_instructors_edits(tmp_path):
+    for name in ("source", "earlier", "site"):
+        (tmp_path / "build" / name).mkdir(parents=True)
+    subprocess.run(["make", "-f", ROOT / "Makefile", "clean"], cwd=tmp_path, check=True)
+    assert sorted(os.listdir(tmp_path / "build")) == ["earlier", "source"]
