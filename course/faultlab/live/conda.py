@@ -35,7 +35,10 @@ STALL_TIMEOUT_S = 120.0  # how long a download may go without progress
 ERRORS = {  # `conda_worker.classify` chooses the key
     "unreachable": N_("{name} isn't installed, and {source} is unreachable. Check your internet connection"),
     "no_build": N_("{name} isn't installed, and {source} has no build for this platform. Install it yourself"),
-    "digest": N_("{name} wasn't installed because {detail} on {source} has the wrong checksum. Try another mirror"),
+    "pin": N_(
+        "{name} wasn't installed because {source} has no {detail} with the expected checksum. Try another mirror, or "
+        "install it yourself"
+    ),
     "failed": N_("{name} couldn't be installed in {folder} ({detail}). Fix that and try again"),
 }
 
@@ -74,8 +77,8 @@ def bin_folder(name: str, specs: Sequence[str], pins: Mapping[str, str] | None =
 def install(name: str, specs: Sequence[str], pins: Mapping[str, str] | None = None) -> Path:
     """Return the bin folder of an environment that satisfies `specs`, and download it first if necessary.
 
-    `pins` maps package file names to SHA-256 digests. Pinned builds are preferred. If the channel lacks one, any
-    build that satisfies `specs` replaces it. Raises OSError with a one-line message."""
+    `pins` maps package file names to SHA-256 digests. If there are any, exactly those builds are installed.
+    Raises OSError with a one-line message."""
     folder = bin_folder(name, specs, pins)
     if os.path.isdir(folder):
         return folder

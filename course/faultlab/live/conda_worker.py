@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any
 
 
-class DigestMismatch(Exception):
-    """The channel lists a pinned build with a different digest."""
+class MissingPin(Exception):
+    """The channel lacks a pinned build, or lists it with a different digest."""
 
 
 def report(**fields: Any) -> None:
@@ -46,18 +46,17 @@ class Reporter:
 async def solve(channel: Any, gateway: Any, specs: Sequence[str], pins: Mapping[str, str]) -> list[Any]:
     import rattler
 
+    if not pins:
+        virtual_packages = rattler.VirtualPackage.detect()
+        return await rattler.solve([channel], specs, gateway, virtual_packages=virtual_packages)
+    # The pins include every dependency, so there's nothing to solve.
     platforms = [rattler.Subdir.current(), "noarch"]
     names = sorted({file_name.rsplit("-", 2)[0] for file_name in pins})  # a file is name-version-build.conda
-    listings = await gateway.query([channel], platforms, names, recursive=False) if names else []
-    available = itertools.chain.from_iterable(listings)
-    pinned = [record for record in available if record.sha256 and pins.get(record.file_name) == record.sha256.hex()]
-    records: list[Any] = await rattler.solve(
-        [channel], specs, gateway, locked_packages=pinned, virtual_packages=rattler.VirtualPackage.detect()
-    )
-    for record in records:
-        if record.file_name in pins and pins[record.file_name] != (record.sha256 or b"").hex():
-            raise DigestMismatch(record.file_name)
-    return records
+    available = itertools.chain.from_iterable(await gateway.query([channel], platforms, names, recursive=False))
+    pinned = {r.file_name: r for r in available if r.sha256 and pins.get(r.file_name) == r.sha256.hex()}
+    if missing := pins.keys() - pinned.keys():
+        raise MissingPin(min(missing))
+    return list(pinned.values())
 
 
 async def install(request: dict[str, Any]) -> None:
@@ -97,8 +96,8 @@ async def install(request: dict[str, Any]) -> None:
 
 def classify(error: Exception) -> str:
     """Return the key in `conda.ERRORS` for `error`. Only the text of rattler's errors shows that we're offline."""
-    if isinstance(error, DigestMismatch):
-        return "digest"
+    if isinstance(error, MissingPin):
+        return "pin"
     if type(error).__name__ == "SolverError":
         return "no_build"
     offline = "error sending request" in str(error) and "certificate" not in str(error)

@@ -169,17 +169,18 @@ def test_a_program_is_downloaded_once_and_then_works_with_downloads_off(channel,
     assert len(channel.requests) == requests
 
 
-def test_a_pin_is_preferred_and_the_range_is_the_fallback(channel):
+def test_a_pin_is_installed_instead_of_the_newest_build_in_range(channel):
     pin = channel.publish("tool", "1.5")
     channel.publish("tool", "2.0")
     channel.publish("tool", "3.0")
     assert run_tool(conda.install("tool", SPECS, pin))[0] == "1.5"
-    assert run_tool(conda.install("tool", SPECS, {"tool-1.7-0.tar.bz2": "0" * 64}))[0] == "2.0"
+    assert run_tool(conda.install("tool", SPECS))[0] == "2.0"
 
 
-def test_a_pinned_build_with_another_digest_is_rejected(channel, cache):
-    with pytest.raises(OSError, match=r"tool-1\.0-0\.tar\.bz2 on FAULTLAB_CONDA_MIRROR has the wrong checksum"):
-        conda.install("tool", SPECS, {"tool-1.0-0.tar.bz2": "0" * 64})
+@pytest.mark.parametrize("file_name", ["tool-1.0-0.tar.bz2", "tool-1.7-0.tar.bz2"], ids=["changed", "missing"])
+def test_nothing_takes_the_place_of_a_pinned_build(channel, cache, file_name):
+    with pytest.raises(OSError, match=f"FAULTLAB_CONDA_MIRROR has no {file_name} with the expected checksum"):
+        conda.install("tool", SPECS, {file_name: "0" * 64})
     assert channel.downloads() == contents(cache) == []
 
 
