@@ -112,6 +112,8 @@ def _run_report(trace: Trace) -> Iterator[str]:
     if errors and not trace.violated:
         yield f"A handler raised an exception on {errors[0]}"
         end = errors[0].event + 1
+    elif trace.stopped and all(finding.status in (OK, OPEN) for finding in findings):
+        yield f"The run is inconclusive: {trace.stopped}"
     else:
         yield _headline(findings[0])
         if findings[0].event >= 0:  # -1 if no single event decided it

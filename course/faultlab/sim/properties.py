@@ -527,7 +527,7 @@ def _judge(
                 found[p.name] = Finding(p.name, p.kind, OK, "", handled)
     typos = [typo for typo in _handler_typos(trace) if typo.matters]
     for p in watched:
-        otherwise = unsure[p.name] if p.name in unsure else _undecided(p, finished, typos)
+        otherwise = unsure[p.name] if p.name in unsure else _undecided(p, finished, typos, trace.stopped)
         found[p.name] = replace(found.get(p.name, otherwise), unknown_at=otherwise.unknown_at)
     for p, evaluator in zip(watched, evaluators, strict=True):
         if error := evaluator.error(found[p.name].status == OK):
@@ -535,8 +535,10 @@ def _judge(
     return trace.with_findings(*(found[p.name] for p in watched))
 
 
-def _undecided(p: Property, finished: bool, typos: Sequence[Typo]) -> Finding:
+def _undecided(p: Property, finished: bool, typos: Sequence[Typo], stopped: str) -> Finding:
     """The finding for a property that no event of a trace has decided."""
+    if stopped:
+        return Finding(p.name, p.kind, OPEN, stopped)
     if p.kind == EVENTUALLY and finished:
         return Finding(p.name, p.kind, VIOLATED)
     if typos:

@@ -127,7 +127,8 @@ class Trace:
     `lasting` network messages stay on their way when they are delivered. `tracebacks[i]` belongs to the error of event
     `i`; it names files, and so may differ between equal runs on two machines: equal traces may differ in it.
 
-    As a condition, a trace is true only if it has events, no handler raised, and all of its findings are ok."""
+    As a condition, a trace is true only if it has events, no handler raised, all of its findings are ok, and no limit
+    stopped it early."""
 
     nodes: tuple[str, ...]
     rows: Sequence[Row]
@@ -158,7 +159,9 @@ class Trace:
         return len(self.rows)
 
     def __bool__(self) -> bool:
-        return bool(self.rows) and not self.errors and all_ok(self.findings)
+        if not self.rows or self.errors or not all_ok(self.findings):
+            return False
+        return not self.stopped or inconclusive(self.stopped)
 
     def __getitem__(self, index: int) -> Event:
         return Event(*self.rows[index])
@@ -170,7 +173,8 @@ class Trace:
         nodes, events = nmsg("{n} node", "{n} nodes", len(self.nodes)), nmsg("{n} event", "{n} events", len(self))
         length = step_count(int(self.end_s)) if self.untimed else msg("{seconds} s", seconds=float(self.end_s))
         summary = joined([nodes, events, length], ", ")
-        return joined(["Trace(", joined([summary, *map(str, self.errors[:1]), *self._mistakes()[:1]], "; "), ")"])
+        problems = [*map(str, self.errors[:1]), *self._mistakes()[:1], self.stopped]
+        return joined(["Trace(", joined([summary, *filter(None, problems)], "; "), ")"])
 
     def _mistakes(self) -> list[str]:
         """A line for each property whose status is "error"."""
@@ -199,6 +203,11 @@ class Trace:
     def violated(self) -> list[str]:
         """The names of the properties that this run violates."""
         return [finding.name for finding in self.findings if finding.status == "violated"]
+
+    @property
+    def stopped(self) -> str:
+        """Why the run stopped early, or "" if it didn't."""
+        return self.rows[-1][5] if self.rows and self.rows[-1][1] == "end" else ""
 
     @property
     def errors(self) -> list[HandlerError]:

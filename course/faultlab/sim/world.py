@@ -167,6 +167,17 @@ class _Wire:
                 other.setstate(mine.getstate())
 
 
+class _Wires(dict[str, _Wire]):
+    """A node's wires, by target. Each is created on first use, because most pairs in a large cluster never talk."""
+
+    def __init__(self, scenario: Scenario, source: str, slots: Mapping[str, _Slot], weather: bool) -> None:
+        self._scenario, self._source, self._slots, self._weather = scenario, source, slots, weather
+
+    def __missing__(self, target: str) -> _Wire:
+        wire = self[target] = _Wire(self._scenario, self._source, self._slots[target], self._weather)
+        return wire
+
+
 @dataclass
 class _Desk:
     """A client at work: which call it is at, the request it waits for ("" for none), and which node it asks."""
@@ -216,7 +227,7 @@ class World:
         self._slots = {name: _Slot(self, name, self.names, factory) for name, factory in nodes.items()}
         weather = any(f.kind == fault.LOSS for f in self.scenario.faults)
         for slot in self._slots.values():
-            slot.links = {t.name: _Wire(self.scenario, slot.name, t, weather) for t in self._slots.values()}
+            slot.links = _Wires(self.scenario, slot.name, self._slots, weather)
         self._desks = {c.name: _Desk(with_real_calls(c, nodes.values())) for c in self.scenario.clients}
         for slot in self._slots.values():
             self._at(0.0, self._start, slot, "first")
@@ -724,8 +735,8 @@ def simulate(
     """Run `nodes` (names to classes) for `until_s` seconds of virtual time and return what happened.
 
     `faults` is a schedule (`sim/faults.py`), `clients` ask the nodes; the trace has in its `findings` what each of the
-    `properties` came to. ValueError in one line for a scenario that speaks of a node which is not there. A run that
-    does not end by itself ends after `events_max` handlers. Without `states` the trace has the events alone, which is
+    `properties` came to. ValueError in one line for a scenario that speaks of a node which is not there. A run stops
+    after `events_max` handlers, and its trace is then false. Without `states` the trace has the events alone, which is
     quicker where many runs are counted; an unsupported value in `self` is then only a warning at the end of the run.
 
     A handler that raises crashes its node, and the run continues. A `HandlerWarning` then shows the exception and its

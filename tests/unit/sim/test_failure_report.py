@@ -160,6 +160,12 @@ def test_a_limit_is_not_reported_as_a_violation(limit):
     assert re.match("The search is inconclusive: .* limit of 5", report)
 
 
+@pytest.mark.parametrize("properties", [[], [always("fine", lambda s: True)]])
+def test_a_run_that_stops_early_is_inconclusive(properties):
+    report = report_of(simulate({"B": Ticker}, properties=properties, events_max=5))
+    assert re.match("The run is inconclusive: .* limit of 5", report)
+
+
 def test_a_long_trace_ends_at_the_violation():
     few = always("few", lambda s: s["B"].get("ticks", 0) < 100)
     report = report_of(simulate({"B": Ticker}, properties=[few], faults=[crash("B", at_s=5)]))

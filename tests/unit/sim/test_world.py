@@ -23,14 +23,18 @@ from faultlab.sim import (
     Network,
     Node,
     Scenario,
+    Trace,
     Uniform,
     World,
+    always,
     crash,
     cut,
     delay,
     drop,
     duplicate,
+    eventually,
     heal,
+    judge,
     loss,
     partition,
     pause,
@@ -38,6 +42,7 @@ from faultlab.sim import (
     restart,
     simulate,
     skew,
+    sometimes,
 )
 from faultlab.sim.faults import resume
 from tests.sampling import examples
@@ -877,6 +882,36 @@ def test_a_run_that_would_never_end_is_ended_and_the_trace_says_why():
     assert "limit of 500 handler calls" in trace[-1].detail
     world = World({"A": Busy}, Scenario(1.0, events_max=500)).run()
     assert len(world.run().trace()) == len(trace)
+
+
+class Ticks(Node):
+    def on_start(self, ctx):
+        self.ticks = 0
+        ctx.set_timer("tick", 1)
+
+    def on_timer(self, ctx, timer):
+        self.ticks += 1
+        ctx.set_timer("tick", 1)
+
+
+def test_a_run_that_stops_early_proves_nothing_that_it_has_not_seen():
+    properties = [
+        always("below 50", lambda s: s["A"].ticks < 50),
+        eventually("reaches 50", lambda s: s["A"].ticks == 50),
+        always("below 5", lambda s: s["A"].ticks < 5),
+        sometimes("reaches 5", lambda s: s["A"].ticks == 5),
+    ]
+    trace = simulate({"A": Ticks}, 100, events_max=10)
+    assert not trace and not Trace.from_json(trace.to_json()) and "limit of 10 handler calls" in repr(trace)
+    findings = judge(trace, properties, finished=True).findings
+    assert [finding.status for finding in findings] == ["open", "open", "violated", "ok"]
+    assert "limit of 10 handler calls" in findings[0].because
+    assert simulate({"A": Ticks}, 8, events_max=10, properties=properties[:1])
+
+
+def test_a_pair_of_nodes_that_never_talk_costs_no_memory():
+    world = World(dict.fromkeys("ABC", Ticks), Scenario(3)).run().copy()
+    assert not any(slot.links for slot in world._slots.values())
 
 
 @pytest.mark.parametrize("make", [lambda: [crash("Z", 1)], lambda: partition("A | Z", 1), lambda: [cut("A", "Z", 1)]])

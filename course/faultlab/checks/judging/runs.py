@@ -67,7 +67,7 @@ def sound(t: Trial, trace: Trace) -> Trace:
     if failed is not None:
         event = trace[failed]
         wrong(t, trace, _handler_error_message(event.node, str(event.detail)), failed, trace.tracebacks.get(failed, ""))
-    if trace.rows and trace.rows[-1][1] == "end":
+    if trace.stopped:
         wrong(t, trace, _event_limit_message(trace))
     return trace
 
