@@ -1,9 +1,13 @@
 """Run grading jobs on a Dask cluster. Its workers need this version of the course and a sandbox, but no shared folder.
 
 Each worker thread gets its own judge process, as on a single machine. If a worker dies, Dask reschedules its jobs.
+
+Whoever can connect to a scheduler or a worker can read the private checks and run code on every machine, including this
+one. So each of them must use TLS, with which Dask verifies both sides, or else listen only on loopback.
 """
 
 import asyncio
+import ipaddress
 import logging
 import shutil
 import threading
@@ -44,11 +48,15 @@ class Cluster(Judges):
         # Dask would log full tracebacks for the errors that we report in one line.
         logging.getLogger("distributed").setLevel(logging.CRITICAL)
         try:
+            _require_private(address)
+            _require_key(address)
             self._client = distributed.Client(address, timeout=CONNECT_S, set_as_default=False)
         except Exception as error:
             raise self._unusable_error(error) from error
         try:
             self._client.wait_for_workers(1, timeout=CONNECT_S)
+            for listen_address in self._listen_addresses():
+                _require_private(listen_address)
             sandboxes = self._client.run(_inspect_sandbox, settings, versions()["checks"], language())
             self.sandboxes = sorted(set(sandboxes.values()))  # lines to print about how the workers confine code
             if needs_postgres:
@@ -61,8 +69,14 @@ class Cluster(Judges):
         self._executor = self._client.get_executor(pure=False)
         self._last_had_workers_s = time.monotonic()
 
+    def _listen_addresses(self) -> list[str]:
+        """By default, Dask listens on every interface, even if it's reached on loopback and reports that address."""
+        scheduler = self._client.run_on_scheduler(lambda dask_scheduler: dask_scheduler.listen_address)
+        workers = self._client.run(lambda dask_worker: dask_worker.listen_address)
+        return [scheduler, *workers.values()]
+
     def _unusable_error(self, why: object) -> CourseError:
-        if isinstance(why, NotJudged):  # it already says what to do
+        if isinstance(why, NotJudged | CourseError):  # it already says what to do
             return CourseError(str(why))
         text = N_(
             "Can't use the cluster at {address} ({why}). Check the scheduler and its workers, or grade "
@@ -97,6 +111,30 @@ class Cluster(Judges):
 
     def close(self) -> None:
         self._client.close()
+
+
+def _require_private(address: str) -> None:
+    protocol, _location = distributed.comm.parse_address(address)
+    if protocol == "tls" or (protocol == "tcp" and _is_loopback(distributed.comm.get_address_host(address))):
+        return
+    text = N_(
+        "Can't use the cluster, because anyone who can reach {address} could run code on this machine. Start it "
+        "with TLS, as in docs/large-classes.md, and use its tls:// address."
+    )
+    raise CourseError(_(text, address=address))
+
+
+def _require_key(address: str) -> None:
+    """Dask would notice too, but it leaves a half-built client that prints a traceback on exit."""
+    if address.startswith("tls://") and not distributed.Security().get_connection_args("client")["ssl_context"]:
+        raise CourseError(_("Dask has no TLS key on this machine. Set one up, as in docs/large-classes.md."))
+
+
+def _is_loopback(host: str) -> bool:
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
 
 
 def _read_private_files(settings: Settings) -> dict[str, bytes]:
