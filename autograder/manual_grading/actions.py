@@ -133,6 +133,7 @@ def save(course: Course, question: Question, student: str, version: str, grade: 
         if current is None or current.digest != answer.digest:
             with scores.transaction(course) as connection:
                 scores.flag_for_review(connection, entry)
+    course.spare.save_marks([row_id for entry in after for row_id in (entry.grade_id, entry.comment_id)])
     return {"version": _version(answer, after), "state": _state(after)}
 
 

@@ -92,11 +92,12 @@ class Spare:
         if not self._is_supported:
             return
         self.check()
-        with locked(self._lock), self._connect() as live:
-            saved, revision = self._saved_revision(), _revision_in(live)
-            if not _has_entries(live) or (0 < saved == revision and self.fingerprint() == old_fingerprint):
+        with self._connect() as live:
+            is_saved = 0 < self._saved_revision() == _revision_in(live) and self.fingerprint() == old_fingerprint
+            if is_saved or not _has_entries(live):
                 return
-            _set_revision(live, (saved or revision) + 1)
+        with locked(self._lock), self._connect() as live:
+            _set_revision(live, (self._saved_revision() or _revision_in(live)) + 1)
             with atomic_path(self.path) as temporary:
                 if self._is_postgres:
                     from autograder.nbgrader_ext import copying

@@ -96,6 +96,15 @@ def test_a_grade_reaches_the_gradebook_and_the_feedback_in_the_students_language
     assert tiny.grades()["bob"]["status"] == "manual grading pending"
 
 
+def test_a_lost_gradebook_comes_back_with_the_last_score_and_comment(tiny, ask, save):
+    for score in (5, 3):
+        save(ask("open", student="ann"), score, comment=f"Worth {score}.")
+    tiny.course().gradebook.unlink()
+    tiny.course().spare.check()
+    grade = ask("open", student="ann")["grade"]
+    assert (grade["score"], grade["comment"]) == (3, "Worth 3.")
+
+
 def test_a_comment_in_the_rubric_is_hidden(ask):
     assert "or size" not in json.dumps(ask("question"))
 
