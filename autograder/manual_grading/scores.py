@@ -51,6 +51,7 @@ def _engine(url: str) -> sqlalchemy.Engine:
 
 
 def transaction(course: Course) -> AbstractContextManager[sqlalchemy.Connection]:
+    course.spare.check()
     return _engine(str(course.config.CourseDirectory.db_url)).begin()
 
 

@@ -100,7 +100,6 @@ def test_a_lost_gradebook_comes_back_with_the_last_score_and_comment(tiny, ask, 
     for score in (5, 3):
         save(ask("open", student="ann"), score, comment=f"Worth {score}.")
     tiny.course().gradebook.unlink()
-    tiny.course().spare.check()
     grade = ask("open", student="ann")["grade"]
     assert (grade["score"], grade["comment"]) == (3, "Worth 3.")
 
