@@ -5,7 +5,6 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import nbgrader.api
 import sqlalchemy
 from nbgrader.api import Base
 
@@ -28,6 +27,14 @@ def transaction(url: str) -> Iterator[sqlalchemy.Connection]:
         _stamp_version(connection)
 
 
+def newest_schema() -> str:
+    """Return the schema version for a new gradebook. nbgrader runs `alembic`, which is slow and may be off the PATH."""
+    from alembic.script import ScriptDirectory
+    from nbgrader.dbutil import ALEMBIC_DIR
+
+    return ScriptDirectory(ALEMBIC_DIR).get_current_head() or ""
+
+
 def _stamp_version(connection: sqlalchemy.Connection) -> None:
     """Record the schema version for `nbgrader db upgrade`. nbgrader only does that in a database with no tables."""
     if not sqlalchemy.inspect(connection).has_table("alembic_version"):
@@ -37,7 +44,7 @@ def _stamp_version(connection: sqlalchemy.Connection) -> None:
         for table in Base.metadata.sorted_tables:
             connection.execute(table.select().limit(0))
         insert = sqlalchemy.text("INSERT INTO alembic_version VALUES (:version)")
-        connection.execute(insert, {"version": nbgrader.api.get_alembic_version()})
+        connection.execute(insert, {"version": newest_schema()})
 
 
 def copy(old: Any, new: sqlalchemy.Connection) -> None:

@@ -26,13 +26,13 @@ def open_api(load_config: Callable[[], Any], log: Path) -> Any:
     from nbgrader.apps import NbGraderAPI
     from sqlalchemy.exc import SAWarning
 
-    from autograder.nbgrader_ext import database, patches, settings
+    from autograder.nbgrader_ext import copying, database, patches, settings
 
     patches.apply()
     database.share_engines()
     # nbgrader's own queries cause these warnings, so our users can't act on them.
     warnings.filterwarnings("ignore", category=SAWarning)
-    patches.replace(nbgrader.api, "get_alembic_version", _newest_schema)
+    patches.replace(nbgrader.api, "get_alembic_version", copying.newest_schema)
     config = load_config()  # last, so that a course's own nbgrader_config.py sees the patched nbgrader
     settings.prepare(config)
     return NbGraderAPI(config=config)
@@ -99,11 +99,3 @@ def _log_to_file(path: Path) -> None:
     gradebook_log = logging.getLogger("tornado.application")
     gradebook_log.handlers = [handler]
     gradebook_log.propagate = False
-
-
-def _newest_schema() -> str:
-    """Return the schema version for a new gradebook. nbgrader gets it from a subprocess, which takes seconds."""
-    from alembic.script import ScriptDirectory
-    from nbgrader.dbutil import ALEMBIC_DIR
-
-    return ScriptDirectory(ALEMBIC_DIR).get_current_head() or ""

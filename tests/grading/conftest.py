@@ -183,11 +183,11 @@ def empty_gradebook(tmp_path_factory):
     os.environ["PATH"] = os.pathsep.join((str(Path(sys.executable).parent), os.environ["PATH"]))
     from nbgrader.api import Gradebook
 
-    from autograder.nbgrader_ext.steps import _newest_schema
+    from autograder.nbgrader_ext.copying import newest_schema
 
     path = tmp_path_factory.mktemp("gradebook") / "gradebook.db"
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("nbgrader.api.get_alembic_version", _newest_schema)
+        patch.setattr("nbgrader.api.get_alembic_version", newest_schema)
         Gradebook(f"sqlite:///{path}", "reliability").close()
     return path
 

@@ -63,7 +63,8 @@ def root(graded, tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("lose", [Path.unlink, lambda path: path.write_bytes(b"")], ids=["deleted", "emptied"])
-def test_a_lost_gradebook_comes_back_with_its_students_and_extensions(graded, root, lose):
+def test_a_lost_gradebook_comes_back_with_its_students_and_extensions(graded, root, monkeypatch, lose):
+    monkeypatch.setattr("nbgrader.api.get_alembic_version", None)  # it fails unless the environment is on the PATH
     lose(GRADEBOOK)
     assert "was restored" in faultlab("progress")
     assert exported() == graded.grades and "Dan" in graded.grades
