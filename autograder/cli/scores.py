@@ -72,9 +72,9 @@ def score(
         raise CourseError(_("The staff share this account, so add --by with your name for the history."))
     by = by.strip() or score_log.grader_name()
 
-    scoring = _Scoring(_lock(course), assignment, reason, by)
+    scoring = _Scoring(_lock(course), assignment, reason, by, dry_run)
     if sheet:
-        changes = scoring.import_sheet(sheet, column, out_of, dry_run)
+        changes = scoring.import_sheet(sheet, column, out_of)
     elif adjust is not None:
         changes = scoring.adjust(students, adjust)
     else:
@@ -88,11 +88,12 @@ def score(
 class _Scoring:
     """Records one assignment's scores, from the command line or from a file, and prints the result."""
 
-    def __init__(self, course: Course, assignment: str, reason: str, by: str) -> None:
+    def __init__(self, course: Course, assignment: str, reason: str, by: str, dry_run: bool) -> None:
         from autograder.lms.imports.score_sheet import Scale, class_list  # would slow down every other command
 
         self._course, self._assignment, self._reason, self._by = course, assignment, reason, by
-        self._rows = scores.rows_to_score(course, assignment)
+        self._dry_run = dry_run
+        self._rows = scores.rows_to_score(course, assignment, dry_run)
         any_row = next(iter(self._rows.values()))  # every row has the assignment's points
         self._scale = Scale(any_row["max_score"], entered.required_points(any_row.get("notebook", any_row)))
         self._class_list = class_list(course, self._rows)
@@ -139,9 +140,7 @@ class _Scoring:
             echo(results.get(request.student) or _("{student}: nothing to change.", student=request.student))
         return changes
 
-    def import_sheet(
-        self, sheet: Path, column: str | None, out_of: str | None, dry_run: bool
-    ) -> list[score_log.Change]:
+    def import_sheet(self, sheet: Path, column: str | None, out_of: str | None) -> list[score_log.Change]:
         from autograder.lms.imports import score_sheet
 
         scale = self._scale if out_of is None else self._scale._replace(out_of=score_sheet.parse_maximum(out_of))
@@ -153,7 +152,7 @@ class _Scoring:
         # Importing a sheet again mustn't undo a retake or an appeal.
         superseded = scores.superseded(self._course, self._assignment, requests, sheet.name)
         to_apply = [request for request in enrolled if request.student not in superseded]
-        if dry_run:
+        if self._dry_run:
             changes = scores.plan(self._rows, to_apply, self._by, sheet.name)
         else:
             changes = scores.enter(self._course, self._rows, to_apply, self._by, sheet.name)
@@ -162,7 +161,7 @@ class _Scoring:
         _warn_about(sorted(superseded), text)
         for change in changes:
             # A first score that replaces nothing needs no review.
-            if dry_run or change.old is not None or change.notebook_state or change.new == score_log.EXCUSED:
+            if self._dry_run or change.old is not None or change.notebook_state or change.new == score_log.EXCUSED:
                 echo(scores.describe(change, self._rows[change.student]))
         listed = [request.student for request in requests]
         _warn_about([name for name in listed if name not in self._rows], N_("Left out dropped students: {names}."))
@@ -171,7 +170,7 @@ class _Scoring:
         _warn_about(table.by_name, N_("Matched by name, because the ID is unknown: {names}."))
         echo(score_sheet.describe_scale(table, scale))
         text = N_("Saved: {saved}. Unchanged: {unchanged}. Blank, so skipped: {blank}.")
-        if dry_run:
+        if self._dry_run:
             text = N_("Dry run, so nothing was saved. To save: {saved}. Unchanged: {unchanged}. Blank: {blank}.")
         echo(_(text, saved=len(changes), unchanged=len(enrolled) - len(changes), blank=table.blank))
         return changes

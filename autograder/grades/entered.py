@@ -60,8 +60,10 @@ def class_list(rows: Iterable[Row], students: Iterable[Any], grading: Path) -> d
 def adjust(row: Row, entries: Entries) -> Row:
     """Add any adjustment to a notebook's score, as far as its cells have room for it."""
     entry = entries.get((row["assignment"], key(row["student_id"])))
-    if not (entry and entry.is_adjustment) or row["raw_score"] is None:
+    if not (entry and entry.is_adjustment):
         return row
+    if row["raw_score"] is None:  # as after a change of teams; it can still be cleared
+        return {**row, "adjusted": entry}
     wanted = float(entry.new or 0) * row["max_score"] / entry.points  # rescaled if the notebook's points have changed
     room = sum(final_grade.room_in(part, wanted) for part in row["parts"])
     points = max(-room, min(room, wanted))

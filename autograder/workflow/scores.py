@@ -43,11 +43,17 @@ def class_list(course: Course, rows: Sequence[text.Row]) -> dict[str, text.Row]:
         return entered.class_list((), gradebook.students, course.grading)
 
 
-def rows_to_score(course: Course, assignment: str) -> dict[str, text.Row]:
+def rows_to_score(course: Course, assignment: str, dry_run: bool) -> dict[str, text.Row]:
     require_known(course, assignment)
-    if assignment not in course.syllabus._exams:
+    is_notebook = assignment not in course.syllabus._exams
+    if is_notebook and not dry_run:
         sources.register(course, assignment)
     rows = grades.read(course, assignment).rows
+    if is_notebook and dry_run and not rows:  # it isn't in the gradebook yet
+        parts = list(enrolled._ungraded_parts(course, assignment))
+        points = sum(part.points for part in parts)
+        students = class_list(course, ()).items()
+        rows = [status._empty_row(assignment, student, names, points) | {"parts": parts} for student, names in students]
     if not rows:
         raise CourseError(_("The course has no students yet. Add them with `faultlab import --roster FILE`."))
     return {row["student_id"]: row for row in rows}

@@ -165,7 +165,7 @@ def check_pages(term, name):
         page = path.read_text(encoding="utf-8")
         headline = float(re.search(r"<[bs]>([\d.]+) of 10 points", page)[1])
         assert [headline, score_summary.read(path)["score"]] == near([grade.notebook_score] * 2)
-        assert ("this score isn't final" in page) != grade.is_final
+        assert ("score isn't final" in page.replace("&#39;", "'")) != grade.is_final
         assert ("<s>" in page) == ((name, student) in term.oracle.entered)
         assert set(re.findall(r"Worth [\d.]+", page)) == {grade.comment} - {""}
         assert sum(map(int, re.findall(r"Free late days used: (\d+)", page))) == grade.free_days

@@ -82,3 +82,11 @@ def test_a_typo_doesnt_create_a_student(school):
     for name in ("bobb.ipynb", "Blue_4_assignsubmission_file/x.ipynb", "Ann Lee Wu_9_assignsubmission_file/x.ipynb"):
         assert "isn't on the roster" in school("import", school.download({name: "x"}), status=1)
     assert set(records.students(school.course())) == {"ann", "bob"}
+
+
+def test_a_dry_run_of_scores_doesnt_register_the_assignment(school):
+    school.roster("id\nann\n")
+    Path("scores.csv").write_text("id,score\nann,7\n")
+    before = stored()
+    assert "ann: 7 of 10." in school("score", "counter", "--from", "scores.csv", "--dry-run")
+    assert stored() == before
