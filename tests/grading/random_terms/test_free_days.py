@@ -53,7 +53,8 @@ def edit_syllabus(old, new):
 def test_a_corrected_time_frees_late_days_for_other_work(school):
     assert grading_state.rows(school.course(), (PAIR, "cat"))[0]["score"] == 2.5
     Path("times.csv").write_text(f"student,submitted\ncat,{DUE[SOLO]}")
-    assert f"have changed for {PAIR}" in faultlab("import", "--times", "times.csv", "--assignment", SOLO)
+    said = faultlab("import", "--times", "times.csv", "--assignment", SOLO, "--student", "cat")
+    assert f"have changed for {PAIR}" in said
     assert grading_state.rows(school.course(), (PAIR, "cat"))[0]["score"] == 5
 
 
