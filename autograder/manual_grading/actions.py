@@ -248,7 +248,7 @@ def _answer_and_grade(course: Course, question: Question, answer: Answer, team: 
         comment, earned = rubric.split_comment(entry.comment, criteria)
         return {"score": entry.score, "earned": earned, "comment": comment}
 
-    stored = {(entry.score, entry.comment) for entry in team}
+    do_members_differ = len({(entry.score, entry.comment) for entry in team}) > 1
     notes = list(answer.notes)
     if shown.extra_credit and not any(entry.extra_credit for entry in team):
         text = N_("Extra credit for the earlier answer: {points}. To keep it, enter it again in Formgrader.")
@@ -263,9 +263,9 @@ def _answer_and_grade(course: Course, question: Question, answer: Answer, team: 
             **{part: rendering.cells(getattr(answer, part)) for part in ("cells", "nearby", "code")},
         },
         "grade": grade_of(shown),
-        # Whether that grade is the one that counts, for every member.
-        "isConfirmed": stored == {(shown.score, shown.comment)} and _state(team) != "changed",
-        "members": [{"student": entry.student, **grade_of(entry)} for entry in team] if len(stored) > 1 else [],
+        # It isn't if it was given for an earlier answer, or if a member is still waiting for a score.
+        "isConfirmed": shown in team and (shown.score is None or not any(entry.needs_grade for entry in team)),
+        "members": [{"student": entry.student, **grade_of(entry)} for entry in team] if do_members_differ else [],
         "version": _version(answer, team),
     }
 

@@ -19,15 +19,16 @@ def name_of(gradebook: api.Gradebook, student: str) -> str:
 
 
 def whose_work(gradebook: api.Gradebook, grade: Grade, grading: Path, rules: Syllabus) -> list[str]:
-    """Say who submitted the graded work and when, for which team, and by what deadline."""
-    sentences = []
+    """Name the student or the team, and then say who submitted the graded work, when, and by what deadline.
+
+    Teammates with the same grade get the same page, so that an LMS can give the group one file."""
     origin = provenance.read(grading / "autograded" / grade.student / grade.assignment) or provenance.Origin()
     members = enrollment.teammates(grading, grade.assignment, grade.student)
-    if len(members) > 1:
-        sentences.append(_("Team: {names}.", names=", ".join(name_of(gradebook, member) for member in members)))
-        # An LMS's download names only the group.
-        if origin.author or not origin.group:
-            sentences.append(_("Submitted by: {name}.", name=name_of(gradebook, origin.author or grade.student)))
+    names = ", ".join(name_of(gradebook, member) for member in members)
+    sentences = [_("Team: {names}.", names=names) if len(members) > 1 else names]
+    # An LMS's download names only the group.
+    if len(members) > 1 and (origin.author or not origin.group):
+        sentences.append(_("Submitted by: {name}.", name=name_of(gradebook, origin.author or grade.student)))
     if time := grade.row["timestamp"]:
         sentences.append(_("Submitted: {time}.", time=rules.local(time)))
     if due := grade.row["duedate"]:

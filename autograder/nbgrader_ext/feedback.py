@@ -53,7 +53,6 @@ class GetScores(GetGrades):
             stored_penalty = sum(each.late_submission_penalty or 0 for each in notebooks)
             # Add these up here, because nbgrader's own total scans every grade in the course.
             score = sum(grade.score for grade in grades.values())
-            target["name"] = explanation.name_of(gradebook, target["student"])
             target["not_final"] = explanation.why_not_final(record, any(g.needs_manual_grade for g in grades.values()))
             if record:
                 rules = syllabus.load(root / syllabus.FILE)
@@ -66,6 +65,7 @@ class GetScores(GetGrades):
                 graded_status = status.status_of(submitted.assignment, complete=True)
                 target["score_summary"] = page_summary.dumps(record.notebook.row, graded_status)
             else:
+                target["whose_work"] = [explanation.name_of(gradebook, target["student"])]
                 zone = submission_times.calendar_zone(root)
                 target["score_summary"] = score_summary.dumps(submitted.assignment, zone)
         if record:

@@ -320,7 +320,7 @@ export class GradingView {
   showLists() {
     if (!this.current) return;
     const { parts, labels, question } = this;
-    const { students, student, answer, unavailable, unreleased, members = [] } = this.current;
+    const { students, student, answer, unavailable, unreleased, isConfirmed, members = [] } = this.current;
     const { state, grader } = students.find(({ id }) => id === student);
     Object.assign(question, { done: students.filter(isDone).length, total: students.length });
     const place = ({ assignment, notebook }) => (notebook === assignment ? assignment : `${assignment}/${notebook}`);
@@ -336,7 +336,7 @@ export class GradingView {
     fill(parts.notes,
       unavailable && notice("warning", unavailable),
       answer && state === "changed" && notice("warning", labels.changed, confirm()),
-      each && notice("warning", format(labels.membersDiffer, { each }), confirm()),
+      each && notice("warning", format(labels.membersDiffer, { each }), !isConfirmed && confirm()),
       state === "blank" && notice("info", labels.blank),
       grader && notice("warning", format(labels.alsoOpen, { grader })),
       (answer?.notes ?? []).map((note) => notice("warning", note)));
