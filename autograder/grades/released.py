@@ -1,6 +1,6 @@
 """What staff have released to each student. The gradebook and `scores/entered.jsonl` also hold drafts.
 
-grading/history/<student>/<assignment>/released.json  the manual scores and comments on the student's page
+grading/history/<student>/<assignment>/.released  the manual scores and comments on the student's page
 grading/scores/released.jsonl                         a score log with the released changes to entered scores
 """
 
@@ -58,7 +58,7 @@ def write_page(grading: Path, assignment: str, student: str, page: Page) -> None
 
 
 def _path(grading: Path, assignment: str, student: str) -> Path:
-    return grading / "history" / student / assignment / "released.json"
+    return grading / "history" / student / assignment / ".released"  # the *.json files there are verdicts
 
 
 def changes(grading: Path) -> Sequence[Change]:
