@@ -36,18 +36,18 @@ class Submission(NamedTuple):
     arrived: datetime.datetime
     time: datetime.datetime | None  # before `arrived` if unchanged work was submitted again, and None if it's undated
     fingerprint: str
-    has_answers: bool
+    has_answers: bool | None  # None if it hasn't mattered yet, because examining a notebook is slow
 
-    def dump(self) -> list[str | bool]:
+    def dump(self) -> list[str | bool | None]:
         return [self.author, str(self.arrived), str(self.time or ""), self.fingerprint, self.has_answers]
 
     @classmethod
-    def load(cls, saved: Sequence[str | bool]) -> Submission:
+    def load(cls, saved: Sequence[str | bool | None]) -> Submission:
         author, arrived, time, fingerprint, has_answers = saved
         parse = datetime.datetime.fromisoformat
-        return cls(
-            str(author), parse(str(arrived)), parse(str(time)) if time else None, str(fingerprint), bool(has_answers)
-        )
+        dated = parse(str(time)) if time else None
+        answered = None if has_answers is None else bool(has_answers)
+        return cls(str(author), parse(str(arrived)), dated, str(fingerprint), answered)
 
 
 @dataclass
@@ -148,7 +148,8 @@ class Rule:
 
         def rank(index: int) -> tuple[bool, int, int]:
             submission = history.submissions[index]
-            return submission.has_answers, sum(self.can_score(assignment, name, submission) for name in members), index
+            scorers = sum(self.can_score(assignment, name, submission) for name in members)
+            return submission.has_answers is not False, scorers, index
 
         indexes = range(len(history.submissions))
         return max(indexes, key=rank) if len(indexes) > 1 else 0

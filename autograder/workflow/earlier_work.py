@@ -89,6 +89,9 @@ def choose(course: Course, assignment: str) -> dict[str, str]:
         rule = Rule(course.config, gradebook, {assignment: record.histories})
         for student, history in record.histories.items():
             history.counted = rule.choose(assignment, history)
+            while history.is_latest_passed_over and finder.examine(kept[student][history.counted]):
+                history.submissions = list(map(finder.describe, kept[student]))
+                history.counted = rule.choose(assignment, history)
             if history.is_latest_passed_over:
                 sources[student] = kept[student][history.counted]
     if record != before:
@@ -130,8 +133,8 @@ class _Finder:
         spellings = Spellings([*students, *self._team_of])
         self._sent = status._sent_with_teams(status.Folders(course.config), assignment, spellings, only=None)
         self._fingerprints: dict[Path, str | None] = {}
-        histories = (history for history in before.histories.values() if len(history.submissions) > 1)
-        self._has_answers = {one.fingerprint: one.has_answers for history in histories for one in history.submissions}
+        known = (one for history in before.histories.values() for one in history.submissions)
+        self._has_answers = {one.fingerprint: one.has_answers for one in known if one.has_answers is not None}
 
     def members(self, student: str) -> list[str]:
         return self._team_of.get(student, Team("", [student])).members
@@ -149,13 +152,20 @@ class _Finder:
         latest = self._add(kept, student, current)
         kept.sort(key=lambda version: (version is latest, version.arrived))
         if len(kept) > 1:
-            for version in kept:
-                if version.fingerprint not in self._has_answers:
-                    self._has_answers[version.fingerprint] = not self._is_blank(version.folder)
+            # With free late days, the choice for another assignment can depend on any of them.
+            for version in kept if self._course.syllabus._free_days else [latest]:
+                self.examine(version)
         return kept
 
+    def examine(self, version: _Kept) -> bool:
+        """Find out whether a version has answers. Returns False if that was already known."""
+        if version.fingerprint in self._has_answers:
+            return False
+        self._has_answers[version.fingerprint] = not self._is_blank(version.folder)
+        return True
+
     def describe(self, version: _Kept) -> Submission:
-        has_answers = self._has_answers.get(version.fingerprint, True)  # an only version isn't worth examining
+        has_answers = self._has_answers.get(version.fingerprint)
         return Submission(version.author, version.arrived, version.time, version.fingerprint, has_answers)
 
     def _may_use_earlier_work(self, student: str) -> bool:

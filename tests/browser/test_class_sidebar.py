@@ -80,6 +80,12 @@ def test_submit_asks_before_replacing_a_teammates_work_and_shows_its_receipt(cou
     dialog.get_by_role("button", name="Cancel").click()
     expect(exercise.results).to_contain_text("Your team: bob, ")
     assert not enrolled.submissions(courses[1], NAME)
+
+    def move_the_selection(route):
+        exercise.page.evaluate("jupyterapp.shell.currentWidget.content.activeCellIndex = 1")
+        route.continue_()
+
+    exercise.page.route("**/faultlab/learner/start*", move_the_selection)
     exercise.button.click()
     dialog.get_by_role("button", name="Replace").click()
     expect(exercise.results).to_contain_text("Submission received")

@@ -87,6 +87,21 @@ def test_a_blank_submission_replaces_nothing(school, send, teammate):
     assert school.labels() == {"ann": "better", "bob": "better"}
 
 
+def test_late_work_replaces_a_blank_notebook_but_not_the_answers_before_it(school):
+    plan()
+    for student, notebook, day in [
+        ("ann", school.assignment(), 9),
+        ("bob", school.work("good"), 7),
+        ("bob", school.assignment(), 8),
+        ("bob", None, 9),
+    ]:
+        school.hand_in(student, notebook, name=notebook and "counter.ipynb", when=on(day))
+    for student in ("ann", "bob"):
+        school.hand_in(student, school.work("late"), when=on(11))
+    collect(school)
+    assert school.labels() == {"ann": "late", "bob": "good"}
+
+
 def test_an_extension_makes_the_later_work_count_once_it_is_graded(school, send):
     plan()
     send("ann", school.work("draft", school.WRONG), 9)

@@ -399,6 +399,8 @@ class Exercise {
     }
     this.job = null;
     this.draw();
+    // The receipt is the only sign that submitting worked, so nothing that moved the selection may hide it.
+    if (this.isClass && this.sidebar.requestedView === "results") this.sidebar.switchTo("results");
     this.sidebar.showFailure();
     if (job.needsRerun && this.outcome.end === "done") await this.start();
     else if (this.outcome.end === "done") this.replay.celebrate();

@@ -122,6 +122,7 @@ export function evaluate(tasks, { grade, feedback, starters }, ranSince, assesse
     if (state === "failing" && isExtension && !passesExamples && !wasRead(task)) state = "untouched";
     const marks = [...checks, ...written].map(({ mark }) => mark).filter(Boolean);
     if (marks.length && totals.score > 0 && state === "untouched") state = "started";
+    if (marks.length && totals.score >= totals.points && state === "started") state = "done";
     const learnerCells = [...task.ownAnswers, ...written.map(({ cell }) => cell)];
     return { ...task, checks, written, learnerCells, steps, isStale, hasNewerError, state, marks, ...totals };
   });
