@@ -128,6 +128,12 @@ def history_of(grading: Path, assignment: str, student: str) -> History | None:
     return record.histories.get(student) if record else None
 
 
+def passed_over(grading: Path, assignment: str) -> dict[str, str]:
+    """Return the fingerprint of each student's latest submission, if an earlier one counts instead."""
+    histories = (Record.read(grading, assignment) or Record()).histories
+    return {student: one.submissions[-1].fingerprint for student, one in histories.items() if one.is_latest_passed_over}
+
+
 class Rule:
     """Chooses by the deadlines in a gradebook of either kind. Raises SyllabusError."""
 
@@ -154,10 +160,13 @@ class Rule:
         indexes = range(len(history.submissions))
         return max(indexes, key=rank) if len(indexes) > 1 else 0
 
-    def has_changed(self, assignment: str, history: History) -> bool:
-        """Return whether another submission should count by now, for example because of an extension."""
+    def outdates(self, assignment: str, history: History, graded_time: datetime.datetime | None) -> bool:
+        """Return whether another submission than the graded one counts by now, for example because of an extension."""
+        counted = history.submissions[history.counted]
+        if history.is_latest_passed_over and counted.time != graded_time:
+            return True
         try:
-            return history.submissions[self.choose(assignment, history)] != history.submissions[history.counted]
+            return history.submissions[self.choose(assignment, history)] != counted
         except SyllabusError:  # the commands that need the file report it
             return False
 

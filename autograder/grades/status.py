@@ -196,15 +196,11 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
                 yield row
                 continue
             history = rule.histories(assignment.name).get(student)
-            _add_grade(
-                row,
-                course,
-                assignment,
-                submission,
-                history.unseen(sent.get(student, [])) if history else sent.get(student),
-            )
+            theirs = sent.get(student, [])
+            _add_grade(row, course, assignment, submission, history.unseen(theirs) if history else theirs)
             # With `only`, the gradebook lacks the other deadlines that the choice depends on.
-            if history and row["score"] is not None and not only and rule.has_changed(assignment.name, history):
+            is_graded = row["score"] is not None
+            if history and is_graded and not only and rule.outdates(assignment.name, history, submission.timestamp):
                 row["status"] = OUTDATED
             row["late_span"] = calendar.lateness(submission.timestamp, row["late"], zone)
             yield row
