@@ -95,7 +95,7 @@ class Oracle:
             grade.is_waiting = not grade.is_final
             points = min(10, max(0, work.code_points + (mark or 0) + self.adjustments.get((name, student), 0)))
             grade.score = grade.notebook_score = points * kept
-            grade.best = grade.score if grade.is_final else grade.score + 5 * kept
+            grade.best = grade.score if grade.is_final else min(10, points + 5) * kept
             grade.kept = kept
         for name, grade in grades.items():
             if (entry := self.entered.get((name, student))) is not None:
