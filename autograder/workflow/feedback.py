@@ -8,7 +8,7 @@
 """
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from autograder.context import override
@@ -140,7 +140,7 @@ def _marks(course: Course, assignment: str, student: str | None = None) -> defau
     import sqlalchemy
 
     query = f"{MARKS} AND submitted_assignment.student_id = :student" if student else MARKS
-    sources = [
+    sources: list[tuple[str, str, Callable[..., str]]] = [
         ("grade", "manual_score, extra_credit", released.score_mark),
         ("comment", "manual_comment", released.comment_mark),
     ]

@@ -225,7 +225,7 @@ def test_a_person_s_grade_stays_settled_until_its_answer_changes(course):
 
     assert waiting() == {"why"}
     by_hand(course, "bob", why=3, limit=2)
-    (record,) = (course.root / "grading/history/bob/counter").iterdir()
+    (record,) = (course.root / "grading/history/bob/counter").glob("*.json")
     as_released = {key: value for key, value in course.record("bob").items() if key != "answers"}
     record.write_text(json.dumps(as_released))
     assert waiting() == waiting() == set()

@@ -142,7 +142,7 @@ def test_a_forged_copy_of_the_same_work_gets_no_feedback(hub):
     pages = hub.staff.grading / "feedback/bob/counter"
     shutil.copytree(hub.staff.grading / "submitted/bob/counter", pages)
     (pages / "counter.html").write_text("For Bob")
-    run_step(hub.staff, hub.staff.api.exchange.ReleaseFeedback, "counter", "bob")
+    run_step(hub.staff, hub.staff.api.exchange.ReleaseFeedback, "counter", "bob", is_rendered=True)
     assert len(list((hub.staff.exchange / "feedback").iterdir())) == 1
     with acting_as("ann"), pytest.raises(PermissionError):
         os.listdir(hub.inbound.with_name("feedback"))
