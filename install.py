@@ -48,7 +48,12 @@ HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", 
 STUDENT_FILES = (*HUB_FILES, "exercises")
 # A checkout may still hold an instructor's own answers in the last two, which must not reach students either.
 PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
-OWN = ("pyproject.toml", "course/faultlab/settings/*.*", "autograder/nbgrader_ext/config.py")
+OWN = (
+    "pyproject.toml",
+    "course/faultlab/settings/*.*",
+    "autograder/nbgrader_ext/config.py",
+    "autograder/nbgrader_ext/startup/*.*",
+)
 
 ENTRY_OF_UV = re.compile(r"^uv==.*\n(?:[ \t].*\n)*", re.MULTILINE)
 LOCKED = ["--no-deps", "--require-hashes", "-r"]

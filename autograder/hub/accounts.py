@@ -61,14 +61,29 @@ def members(group: str) -> list[str]:
         raise CourseError(_("The group {name} doesn't exist. Run `faultlab setup-hub` first.", name=group)) from None
 
 
-def create(name: str) -> None:
+def create(name: str, *options: str) -> None:
     """Create an account that has no password and a home folder that only its owner can open."""
-    _run("useradd", "--create-home", "--shell", "/bin/bash", "--key", "HOME_MODE=0700", name)
+    run("useradd", "--create-home", "--key", "HOME_MODE=0700", *options, name)
+
+
+def set_up_grader() -> None:
+    """Create the staff's account, or move its home out of /home, where releases before 0.6.0 put it."""
+    home, old_home = places.GRADER_HOME, places.HOMES / places.GRADER
+    if not entry(places.GRADER):
+        create(places.GRADER, "--home-dir", str(home), "--shell", "/bin/bash")
+    elif Path(entry(places.GRADER).pw_dir) == old_home:
+        # usermod would switch the account to an existing folder, and leave the gradebook behind.
+        if os.path.lexists(home):
+            raise CourseError(_("{path} already exists. Move it away and run this command again.", path=home))
+        run("usermod", "--move-home", "--home", str(home), places.GRADER)
+    # Backups and the staff's own settings may name the old path.
+    if not os.path.lexists(old_home):
+        old_home.symlink_to(entry(places.GRADER).pw_dir)
 
 
 def enroll(names: Iterable[str], group: str) -> list[str]:
     """Add users to a group, and return those who needed a new account. Existing accounts keep their passwords."""
-    _run("groupadd", "--force", group)
+    run("groupadd", "--force", group)
     enrolled = set(members(group))
     created = []
     for name in names:
@@ -76,18 +91,23 @@ def enroll(names: Iterable[str], group: str) -> list[str]:
             password = secrets.token_hex(7)  # 14 characters, 56 bits
             # Record the password before setting it, so that a failure can't lose it.
             with open(places.PASSWORDS, "a", encoding="utf-8", opener=partial(os.open, mode=0o600)) as file:
-                create(name)
+                # A shell over SSH would be outside the limits of the user's server.
+                create(name, "--shell", "/usr/sbin/nologin")
                 print(f"{name},{password}", file=file)
-            _run("chpasswd", input=f"{name}:{password}\n")
+            run("chpasswd", input=f"{name}:{password}\n")
             created.append(name)
         if name not in enrolled:
-            _run("gpasswd", "--add", name, group)
+            run("gpasswd", "--add", name, group)
     return created
 
 
-def _run(*command: str, input: str = "") -> None:
+def system_path() -> str:
     # `su` without a hyphen leaves sbin off the PATH.
-    environment = {**os.environ, "PATH": os.pathsep.join((os.environ.get("PATH", os.defpath), "/usr/sbin", "/sbin"))}
+    return os.pathsep.join((os.environ.get("PATH", os.defpath), "/usr/sbin", "/sbin"))
+
+
+def run(*command: str, input: str = "") -> None:
+    environment = {**os.environ, "PATH": system_path()}
     result = subprocess.run(command, input=input, capture_output=True, text=True, env=environment)
     if result.returncode:
         reason = " ".join(result.stderr.split())

@@ -3,11 +3,14 @@
 import os
 import re
 import shutil
+import sqlite3
 import sys
+from contextlib import closing
 from pathlib import Path
 from typing import Any
+from urllib.parse import quote
 
-from autograder.hub import accounts, login, places
+from autograder.hub import accounts, address, login, places, spawner
 from faultlab.i18n import LANGUAGES
 from faultlab.live import conda
 
@@ -24,15 +27,27 @@ def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None
     staff = accounts.members(places.STAFF_GROUP)
 
     c.JupyterHub.bind_url = "http://127.0.0.1:8000"
-    c.JupyterHub.db_url = f"sqlite:///{places.HUB_STATE}/jupyterhub.sqlite"
+    c.JupyterHub.subdomain_host = address.stored()
+    # Otherwise, a student's page could set cookies for the names of the hub and the staff.
+    c.JupyterHub.cookie_host_prefix_enabled = True
+    c.JupyterHub.db_url = f"sqlite:///{places.HUB_DATABASE}"
     c.JupyterHub.cookie_secret_file = str(places.HUB_STATE / "cookie_secret")
-    c.ConfigurableHTTPProxy.pid_file = str(places.HUB_STATE / "proxy.pid")
+    c.ConfigurableHTTPProxy.pid_file = str(places.PROXY_PID)
+    # A student could take a port while the proxy restarts.
+    c.ConfigurableHTTPProxy.api_url = "http+unix://" + quote(str(places.HUB_STATE / "proxy.sock"), safe="")
     c.ConfigurableHTTPProxy.command = proxy_command()
     c.JupyterHub.setdefault("authenticator_class", login.authenticator_class())
     c.LocalAuthenticator.allowed_groups = {places.STAFF_GROUP, places.STUDENT_GROUP}
+    # Groups are checked only at login. Blocking also disables the tokens and cookies that a user already has.
+    c.Authenticator.blocked_users = _known_users() - {*staff, *accounts.members(places.STUDENT_GROUP)}
 
+    c.JupyterHub.spawner_class = spawner.spawner_class(grading_port)
+    c.SystemdSpawner.unit_extra_properties = dict(spawner.UNIT_PROPERTIES)
+    c.Spawner.mem_limit = spawner.MEMORY_LIMIT
+    c.Spawner.disable_user_config = True
     c.Spawner.cmd = start_command("student")
-    c.Spawner.environment = _lab_environment("student", language)
+    # The runtime folder is in the server's private /tmp, so a student can still log in to clean up a full disk.
+    c.Spawner.environment = {**_lab_environment("student", language), "JUPYTER_RUNTIME_DIR": "/tmp/jupyter"}
     c.Spawner.default_url = f"/lab/tree/course/{language}/index.ipynb"
     c.Spawner.http_timeout = c.Spawner.start_timeout = START_TIMEOUT_S
 
@@ -42,7 +57,12 @@ def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None
             "name": SERVICE,
             "url": f"http://127.0.0.1:{grading_port}",
             "command": start_command("staff"),
-            "environment": {**_lab_environment("staff", language), "JUPYTERHUB_DEFAULT_URL": "/lab?formgrader=true"},
+            "environment": {
+                **_lab_environment("staff", language),
+                "JUPYTERHUB_DEFAULT_URL": "/lab?formgrader=true",
+                # JupyterHub passes this setting on to users' servers, but not to services.
+                "JUPYTERHUB_COOKIE_HOST_PREFIX_ENABLED": "1",
+            },
             "oauth_no_confirm": True,
             "timeout": START_TIMEOUT_S,
             **as_grader,
@@ -57,9 +77,18 @@ def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None
             return None
         # The staff share a server, but each has a workspace, so that they don't get each other's tabs.
         workspace = re.sub(r"[^A-Za-z0-9_-]", "_", user.name)
-        return f"{handler.base_url}services/{SERVICE}/lab/workspaces/{workspace}?formgrader=true"
+        service = handler.services[SERVICE]
+        return f"{service.host}{service.prefix}lab/workspaces/{workspace}?formgrader=true"
 
     c.JupyterHub.default_url = landing_page
+
+
+def _known_users() -> set[str]:
+    """Return everyone whom the hub has ever let in."""
+    with closing(sqlite3.connect(places.HUB_DATABASE)) as database:
+        if not database.execute("PRAGMA table_info(users)").fetchall():  # the hub's first start
+            return set()
+        return {name for (name,) in database.execute("SELECT name FROM users")}
 
 
 def start_command(role: str) -> list[str]:
@@ -86,4 +115,9 @@ def environment(language: str) -> dict[str, str]:
 
 
 def _lab_environment(role: str, language: str) -> dict[str, str]:
-    return {**environment(language), "JUPYTER_CONFIG_PATH": str(Path(__file__).with_name(role))}
+    return {
+        **environment(language),
+        "JUPYTER_CONFIG_PATH": str(Path(__file__).with_name(role)),
+        # Browsers drop a host-prefixed cookie that isn't marked secure, which Jupyter does only if it sees HTTPS.
+        "JUPYTERHUB_COOKIE_OPTIONS": '{"secure": true}',
+    }

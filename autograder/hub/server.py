@@ -9,7 +9,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from autograder.hub import accounts, config, places
+from autograder.hub import accounts, address, config, places
 from autograder.workflow.course import CourseError
 from faultlab.atomic import atomic_folder, atomic_write
 from faultlab.i18n import N_, _, language, ngettext
@@ -46,15 +46,22 @@ OOMPolicy=continue
 [Install]
 WantedBy=multi-user.target
 """
+UNIT_RELOAD = """\
+[Service]
+# The hub replaces a proxy that exits, and the new one reads the certificate again. Everyone's servers keep running.
+ExecReload=/bin/sh -c 'kill $$(cat {proxy_pid})'
+"""
 
 
-def set_up(source: Path, staff: list[str], students: list[str]) -> Iterator[str]:
+def set_up(source: Path, staff: list[str], students: list[str], url: str | None) -> Iterator[str]:
     """Prepare this machine from the clone `source`, and yield a line about each step."""
     _check_prerequisites(source, staff)
+    url = url or address.stored()
+    _check_disks()
     os.umask(0o022)  # students must be able to read the shared configuration and programs
-    if not accounts.entry(places.GRADER):
-        accounts.create(places.GRADER)
+    accounts.set_up_grader()
     yield from _write_configuration()
+    atomic_write(places.ADDRESS, f"{url}\n")
     if material.is_clone(source):
         yield from _copy_staff_material(source)
     created = accounts.enroll(staff, places.STAFF_GROUP) + accounts.enroll(students, places.STUDENT_GROUP)
@@ -73,12 +80,13 @@ def set_up(source: Path, staff: list[str], students: list[str]) -> Iterator[str]
         yield _("Warning: some labs won't run without these servers. Fix the problem and run this command again.")
     text = N_(
         "Done. Next steps:\n"
-        "1. Set the hub's public address and TLS certificate in {config}.\n"
+        "1. Unless this is a trial, set the hub's TLS certificate in {config}.\n"
         "2. Run `systemctl enable --now {unit}`. If the hub is already running and you changed the staff or the "
         "configuration, run `systemctl restart {unit}`.\n"
-        "3. Log in as a staff member. Set the release dates in course.toml, or release an assignment in Formgrader."
+        "3. Log in at {url} as a staff member. Set the release dates in course.toml, or release an assignment in "
+        "Formgrader."
     )
-    yield _(text, config=places.HUB_CONFIG, unit=places.UNIT.stem)
+    yield _(text, config=places.HUB_CONFIG, unit=places.UNIT.stem, url=url)
 
 
 def _check_prerequisites(source: Path, staff: list[str]) -> None:
@@ -91,6 +99,8 @@ def _check_prerequisites(source: Path, staff: list[str]) -> None:
         )
     elif not all(_is_world_readable(Path(path)) for path in (sys.executable, sys.prefix, sys.base_prefix)):
         text = N_("Students can't run {python}. Install the course and Python outside of any private folder.")
+    elif not all(shutil.which(program, path=accounts.system_path()) for program in ("systemd-run", "nft")):
+        text = N_("A hub needs systemd and nftables to keep students apart. Run `apt install nftables`.")
     elif not material.is_clone(source) and not material.STAFF_COPY.is_dir():
         text = N_("{source} isn't a clone of the course. Run this command in your clone, which has the solutions.")
     elif not staff and not places.HUB_CONFIG.exists():
@@ -98,6 +108,18 @@ def _check_prerequisites(source: Path, staff: list[str]) -> None:
     else:
         return
     raise CourseError(_(text, source=source, python=sys.executable))
+
+
+def _check_disks() -> None:
+    """Require that students can't fill the disk that submitting, grading, and logging in write to."""
+    for path in (places.EXCHANGE, places.GRADER_HOME, places.HUB_STATE):
+        existing = next(folder for folder in (path, *path.parents) if folder.exists())
+        if existing.stat().st_dev == places.HOMES.stat().st_dev:
+            text = N_(
+                "{homes} shares a disk with {path}, so one student's files could stop the class from submitting. "
+                "Give {homes} its own file system, as docs/jupyterhub.md shows."
+            )
+            raise CourseError(_(text, homes=places.HOMES, path=path))
 
 
 def _is_world_readable(path: Path) -> bool:
@@ -112,6 +134,7 @@ def _write_configuration() -> Iterator[str]:
     files = {
         places.HUB_CONFIG: HUB_CONFIG.format(language=language()),
         places.UNIT: UNIT.format(command=command, state=places.HUB_STATE),
+        places.UNIT_RELOAD: UNIT_RELOAD.format(proxy_pid=places.PROXY_PID),
         places.NBGRADER_CONFIG: f'c = get_config()\nc.Exchange.root = "{places.EXCHANGE}"\n',
     }
     for path, text in files.items():

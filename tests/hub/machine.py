@@ -2,6 +2,8 @@
 
 It shares this machine's programs read-only, but has its own accounts, /etc, home folders, and loopback interface. The
 Python environment is a copy-on-write view of this one. Closing the server kills its processes and discards its files.
+
+Its first process is a real systemd, with none of this machine's units and a read-only view of the kernel's settings.
 """
 
 from __future__ import annotations
@@ -10,15 +12,17 @@ import ctypes
 import fcntl
 import os
 import shutil
-import signal
 import socket
 import stat
 import struct
 import subprocess
 import sys
-from collections.abc import Iterator
+import tempfile
+import time
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from typing import Any
 
 import psutil
 
@@ -26,8 +30,25 @@ ROOT = Path(__file__).resolve().parents[2]
 BIN = Path(sys.executable).parent
 CLONE = Path("/opt/private/faultlab")
 EMPTIED = ("/home", "/opt", "/root", "/srv", "/var/lib", "/var/log", "/tmp", "/var/tmp", "/dev/shm")
-UNSHARE = ("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc")
+NAMESPACES = ("--mount", "--net", "--pid", "--ipc", "--uts", "--cgroup")
+UNSHARE = ("unshare", *NAMESPACES, "--fork", "--kill-child", "--mount-proc")
+SYSTEMD = Path("/lib/systemd/systemd")
+LOG = Path("/var/log/services.log")
+# The targets that every service depends on, and a file in place of the journal.
+UNITS = {
+    **dict.fromkeys(("default.target", "sysinit.target", "basic.target", "shutdown.target"), "[Unit]\n"),
+    "service.d/log.conf": f"[Service]\nStandardOutput=append:{LOG}\n",
+}
 SIOCSIFFLAGS, IFF_UP = 0x8914, 1
+TIMEOUT_S = 600
+
+
+def eventually(condition: Callable[[], Any], what: str) -> Any:
+    deadline = time.monotonic() + TIMEOUT_S
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timed out waiting for {what}"
+        time.sleep(0.2)
+    return result
 
 
 def missing() -> str:
@@ -36,6 +57,8 @@ def missing() -> str:
         return "The JupyterHub tests need root on Linux, to create accounts in a private namespace."
     if not shutil.which("unshare") or subprocess.run([*UNSHARE, "true"], capture_output=True).returncode:
         return "The JupyterHub tests need `unshare` and the right to create namespaces (in Docker, --privileged)."
+    if not SYSTEMD.exists() or not shutil.which("nft"):
+        return "The JupyterHub tests need systemd and nftables."
     return ""
 
 
@@ -49,7 +72,7 @@ class Machine:
         return Path(f"/proc/{self.pid}/root{path}")
 
     def start(self, *command: str | Path, folder: str | Path = CLONE, **options) -> subprocess.Popen:
-        enter = ["nsenter", f"--target={self.pid}", "--mount", "--net", "--pid", "env", f"--chdir={folder}"]
+        enter = ["nsenter", f"--target={self.pid}", *NAMESPACES, "env", f"--chdir={folder}"]
         process = subprocess.Popen([*enter, *command], env=self.environment, stdin=subprocess.DEVNULL, **options)
         self.started.append(process)
         return process
@@ -78,6 +101,20 @@ def _enter(namespace: int) -> None:
 
 
 @contextmanager
+def _control_group() -> Iterator[Path]:
+    """A cgroup under this process's own, which is all of the hierarchy that the server's systemd will see."""
+    mount = next(part.mountpoint for part in psutil.disk_partitions(all=True) if part.fstype == "cgroup2")
+    own = Path("/proc/self/cgroup").read_text().rpartition("0::/")[2].strip()
+    group = Path(tempfile.mkdtemp(prefix="hub-test-", dir=Path(mount, own)))
+    group.chmod(0o755)
+    try:
+        yield group
+    finally:
+        for folder, _folders, _files in group.walk(top_down=False):
+            folder.rmdir()
+
+
+@contextmanager
 def booted(programs: Path, *shared: Path) -> Iterator[Machine]:
     """Start a server that also sees `programs`, the cache of downloaded servers, and the folders `shared`."""
     environment = {
@@ -87,15 +124,20 @@ def booted(programs: Path, *shared: Path) -> Iterator[Machine]:
         "FAULTLAB_PROGRAMS": str(programs),
         "FAULTLAB_DOWNLOADS": "0",
     }
-    command = [*UNSHARE, sys.executable, "-I", __file__, programs, *shared]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, umask=0o022) as unshare:
-        assert unshare.stdout.readline() == b"ready\n", "the server didn't boot"
-        (init,) = psutil.Process(unshare.pid).children()
-        machine = Machine(init.pid, environment)
-        yield machine
-    # Closing the pipe ends PID 1, and the kernel then kills everything else in the namespace.
-    for process in machine.started:
-        process.wait()
+    with _control_group() as group:
+        join = ("sh", "-c", 'echo $$ > "$0" && exec "$@"', group / "cgroup.procs")
+        command = [*join, "setpriv", "--pdeathsig=KILL", *UNSHARE, sys.executable, "-I", __file__, programs, *shared]
+        with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, umask=0o022) as unshare:
+            assert unshare.stdout.readline() == b"ready\n", "the server didn't boot"
+            (init,) = psutil.Process(unshare.pid).children()
+            machine = Machine(init.pid, environment)
+            try:
+                eventually(machine.path("/run/systemd/private").exists, "systemd")
+                yield machine
+            finally:
+                init.kill()  # the kernel then kills everything else in the namespace
+                for process in machine.started:
+                    process.wait()
 
 
 def _mount(*arguments: str | Path) -> None:
@@ -142,8 +184,24 @@ def _boot(shared: list[Path]) -> None:
         fcntl.ioctl(loopback, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
 
 
+def _confine_systemd() -> None:
+    """Keep systemd from starting this machine's services, changing its kernel's settings, or using its console."""
+    for folder in ("/etc/systemd", SYSTEMD.with_name("system"), SYSTEMD.with_name("system-generators")):
+        _empty(folder)
+    for name, text in UNITS.items():
+        path = SYSTEMD.with_name("system") / name
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(text)
+    _mount("--bind", "-o", "ro", "/proc/sys", "/proc/sys")
+    _mount("-t", "sysfs", "-o", "ro", "sysfs", "/sys")
+    _mount("-t", "cgroup2", "cgroup2", "/sys/fs/cgroup")
+    LOG.touch()
+    if os.path.exists("/dev/console"):
+        subprocess.run(["mount", "--no-mtab", "--bind", "/dev/null", "/dev/console"], check=True)
+
+
 if __name__ == "__main__":
     _boot([Path(folder) for folder in sys.argv[1:]])
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # as PID 1, reap orphans
+    _confine_systemd()
     print("ready", flush=True)
-    sys.stdin.read()
+    os.execve(SYSTEMD, [SYSTEMD, "--log-target=console"], {"container": "faultlab"})

@@ -6,14 +6,17 @@ import json
 import os
 import re
 import shutil
-import subprocess
+import socket
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager, suppress
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
-from playwright.sync_api import sync_playwright
+import requests
+from playwright.sync_api import Page, sync_playwright
 
 import install
 from autograder.grades import syllabus
@@ -24,15 +27,15 @@ from tests.answers import code_of
 from tests.browser.conftest import CHROMIUM_OPTIONS
 from tests.bytecode import reuse_bytecode
 from tests.hub import machine
-from tests.hub.machine import Machine
-from tests.hub.users import GRADING, URL, User, eventually
+from tests.hub.machine import Machine, eventually
+from tests.hub.users import GRADING, HOST, URL, User
 from tests.journeys import PATIENCE_MS, ExercisePage, expect
 
 pytestmark = [pytest.mark.slow, pytest.mark.sandbox]
 
 NAME, LATER = "3.6-consistency", "3.5-consensus"
 NOTEBOOK = f"work/{NAME}/{NAME}.ipynb"
-STAFF_FOLDER = Path("/home/grader/faultlab")
+STAFF_FOLDER = places.GRADER_HOME / "faultlab"
 EXCHANGE = places.EXCHANGE / "reliability"
 SET_UP = ("faultlab", "setup-hub", "--staff", "Prof", "--students", "/root/students.txt")
 SYLLABUS = f"""
@@ -41,9 +44,12 @@ timezone = "UTC"
 assignments."{NAME}".release = "2020-01-01"
 assignments."{LATER}".release = "2999-01-01"
 """
-# JupyterHub picks a free port and then releases it, so another process could take it before the server starts.
-PINNED_PORTS = """
-c.Spawner.pre_spawn_hook = lambda spawner: setattr(spawner, "port", 9000 + spawner.user.id)
+CERTIFICATE, KEY = "/root/fullchain.pem", "/root/privkey.pem"
+HTTPS = f"""
+c.JupyterHub.bind_url = "https://127.0.0.1:443"
+c.JupyterHub.ssl_cert = "{CERTIFICATE}"
+c.JupyterHub.ssl_key = "{KEY}"
+c.ConfigurableHTTPProxy.check_running_interval = 1
 """
 NEVER_COUNTS = """class PNCounter:
     def __init__(self, name): pass
@@ -51,6 +57,10 @@ NEVER_COUNTS = """class PNCounter:
     def decrement(self, by=1): pass
     def value(self): return 0
 """
+OWN_CONFIG = "c.ServerApp.allow_origin = '*'"
+# Prints whether something answers on a port of the server's loopback interface.
+PROBE = "timeout 2 bash -c ': < /dev/tcp/{host}/{port}' && echo open || echo closed"
+RUNNING = "JupyterHub is now running"
 WRITTEN = "Concurrent updates have incomparable vector clocks."
 COMMENT = "Say what the cart does with them."
 
@@ -70,29 +80,58 @@ def server(build_wheel) -> Iterator[Machine]:
         reuse_bytecode(server.path(packages / "autograder"), server.path(packages / "faultlab"))
         server.run("python", "-m", "compileall", "-q", packages / "autograder", packages / "faultlab")
         server.path("/root/students.txt").write_text("ann\nBob  # the account is lowercase\n")
-        server.first_run = server.run(*SET_UP)
+        server.first_run = server.run(*SET_UP, "--url", URL)
         yield server
 
 
+def issue_certificate(server: Machine) -> None:
+    names = ("-subj", f"/CN={HOST}", "-addext", f"subjectAltName=DNS:{HOST},DNS:*.{HOST}")
+    server.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-noenc", "-keyout", KEY, "-out", CERTIFICATE, *names)
+
+
+def restart_hub(server: Machine) -> None:
+    log = server.path(machine.LOG)
+    starts = log.read_text().count(RUNNING)
+    server.run("systemctl", "restart", places.UNIT.stem)
+
+    def is_running() -> bool:
+        assert server.run("systemctl", "show", "-P", "NRestarts", places.UNIT.stem) == "0\n", log.read_text()[-3000:]
+        return log.read_text().count(RUNNING) > starts
+
+    eventually(is_running, "the hub")
+
+
 @pytest.fixture(scope="module")
-def people(server: Machine, tmp_path_factory: pytest.TempPathFactory) -> dict[str, User]:
-    """Start the hub with the systemd unit's command, and log everyone in."""
+def names(server: Machine) -> Iterator[None]:
+    """Resolve every name to the server's loopback address, as a browser does under localhost, and trust its key."""
+    issue_certificate(server)
+    resolve = socket.getaddrinfo
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(socket, "getaddrinfo", lambda _host, *rest, **options: resolve("127.0.0.1", *rest, **options))
+        patch.setattr(User, "certificate", str(server.path(CERTIFICATE)))
+        yield
+
+
+@pytest.fixture(scope="module")
+def people(server: Machine, names: None, tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, User]]:
+    """Start the hub, and log everyone in."""
     server.path(STAFF_FOLDER / "course.toml").write_text(SYLLABUS)
     with server.path(places.HUB_CONFIG).open("a") as file:
-        file.write(PINNED_PORTS)
-    unit = dict(line.partition("=")[::2] for line in server.path(places.UNIT).read_text().splitlines())
+        file.write(HTTPS)
+    server.run("systemctl", "import-environment", "FAULTLAB_PROGRAMS", "FAULTLAB_DOWNLOADS")
     log = tmp_path_factory.mktemp("hub") / "hub.log"
     print(f"The hub's log is {log}")
-    with log.open("w") as output:
-        command, folder = unit["ExecStart"].split(), unit["WorkingDirectory"]
-        hub = server.start(*command, folder=folder, stdout=output, stderr=subprocess.STDOUT)
-    eventually(lambda: hub.poll() is not None or "JupyterHub is now running" in log.read_text(), "the hub")
-    assert hub.poll() is None, log.read_text()[-3000:]
+    server.path("/home/bob/.jupyter").mkdir()
+    server.path("/home/bob/.jupyter/jupyter_server_config.py").write_text(OWN_CONFIG)
+    server.run("chown", "-R", "bob:", "/home/bob/.jupyter")
+    restart_hub(server)
     passwords = dict(line.split(",") for line in server.path(places.PASSWORDS).read_text().split())
     people = {user.name: user for user in (User("ann"), User("bob"), User("prof", GRADING))}
     for name, typed in {"ann": "ann", "bob": "Bob", "prof": "Prof"}.items():
         people[name].landed = people[name].log_in(passwords[name], typed=typed)
-    return people
+        people[name].create_token()
+    yield people
+    shutil.copyfile(server.path(machine.LOG), log)
 
 
 @pytest.fixture(scope="module")
@@ -119,7 +158,7 @@ def test_setup_prepares_the_staff_folder(server: Machine) -> None:
 
 
 def test_staff_land_in_the_shared_lab_and_formgrader_may_be_framed(prof: User) -> None:
-    assert prof.landed.url.startswith(f"{URL}{GRADING}lab/workspaces/prof")
+    assert prof.landed.url.startswith(f"{GRADING}lab/workspaces/prof")
     page = prof.visit(f"{GRADING}formgrader")
     assert page.ok and page.headers["Content-Security-Policy"] == "frame-ancestors 'self'"
     assert {one["name"] for one in prof.api("GET", "formgrader/api/assignments")} >= {NAME, LATER}
@@ -176,14 +215,27 @@ def test_students_submit_from_the_assignment_list_and_from_a_terminal(server: Ma
     assert sent == {name: int(server.run("id", "-u", name)) for name in ("ann", "bob")}
 
 
-def submit_in_a_browser(user: User) -> None:
+@contextmanager
+def browser_page(user: User) -> Iterator[Page]:
     with sync_playwright() as playwright:
         chromium = os.environ.get("FAULTLAB_CHROMIUM") or shutil.which("chromium")
-        page = playwright.chromium.launch(executable_path=chromium, args=CHROMIUM_OPTIONS).new_page()
+        options = [*CHROMIUM_OPTIONS, "--host-resolver-rules=MAP *.localhost 127.0.0.1, MAP * ~NOTFOUND"]
+        page = playwright.chromium.launch(executable_path=chromium, args=options).new_page(ignore_https_errors=True)
         page.set_default_timeout(PATIENCE_MS)
-        fields = ("name", "value", "domain", "path")
+        fields = ("name", "value", "domain", "path", "secure")
         page.context.add_cookies([{key: getattr(cookie, key) for key in fields} for cookie in user.session.cookies])
-        page.goto(URL + user.server)
+        yield page
+
+
+def in_a_thread(steps: Callable[[User], None], user: User) -> None:
+    # The browser has to start in the server's network, and this thread may already be running another Playwright.
+    with ThreadPoolExecutor(1) as thread:
+        thread.submit(steps, user).result()
+
+
+def submit_in_a_browser(user: User) -> None:
+    with browser_page(user) as page:
+        page.goto(user.server)
         expect(page.get_by_role("button", name="Not released yet")).to_be_disabled()
         page.locator(".fx-chapters > li", has_text="3.6").get_by_role("button", name="Exercise").click()
         exercise = ExercisePage(page)
@@ -205,9 +257,7 @@ def submit_in_a_browser(user: User) -> None:
 
 @pytest.mark.browser
 def test_a_student_plays_a_failure_and_the_submit_button_saves_warns_and_confirms(server: Machine, ann: User) -> None:
-    # The browser has to start in the server's network, and this thread may already be running another Playwright.
-    with ThreadPoolExecutor(1) as thread:
-        thread.submit(submit_in_a_browser, ann).result()
+    in_a_thread(submit_in_a_browser, ann)
     assert "unsaved = (" in max(server.path(EXCHANGE / "inbound").glob(f"ann+*/{NAME}.ipynb")).read_text()
 
 
@@ -228,15 +278,56 @@ def test_the_buttons_routes_give_a_student_no_verdicts_solutions_or_work_of_othe
     for action in ("fetch", "examples"):
         assert "hasn't been released" in bob.request("POST", f"faultlab/learner/{action}", name=LATER).json()["message"]
     headers = {"Authorization": f"token {bob.lab['token']}"}
-    assert bob.session.post(f"{URL}{ann.server}faultlab/learner/home", headers=headers).status_code == 403
+    assert bob.session.post(f"{ann.server}faultlab/learner/home", headers=headers).status_code == 403
 
 
-def test_students_cannot_read_the_solutions_or_each_others_work(bob: User) -> None:
+def test_students_cannot_read_the_solutions_or_each_others_work(ann: User, bob: User) -> None:
     private = [material.STAFF_COPY, STAFF_FOLDER, "/home/ann", EXCHANGE / "inbound", EXCHANGE / "feedback"]
     for path in (*private, places.HUB_STATE, machine.CLONE):
         assert "Permission denied" in bob.shell(f"ls {path}", status=2)
     assert "Permission denied" in bob.shell(f"cat {places.PASSWORDS}", status=1)
-    assert bob.visit("/user/ann/lab").status_code in (403, 404)
+    assert bob.visit(f"{ann.server}lab").status_code in (403, 404)
+
+
+def test_a_students_page_cannot_use_anyone_elses_login(prof: User, ann: User, bob: User) -> None:
+    for victim in (prof, ann):
+        assert victim.lab
+        contents = urlsplit(f"{victim.server}api/contents")
+        # A page can read only its own origin, where nobody else's server answers.
+        from_bob = contents._replace(netloc=urlsplit(bob.server).netloc)
+        assert not victim.session.get(from_bob.geturl(), allow_redirects=False).content.startswith(b'{"name"')
+        assert victim.session.post(contents.geturl(), headers={"Origin": f"https://bob.{HOST}"}).status_code == 403
+        # Nor can it replace the cookies of another name.
+        cookies = {cookie.name for cookie in victim.session.cookies} - {"_xsrf", "jupyterhub-session-id"}
+        assert cookies and all(name.startswith("__Host-") for name in cookies)
+
+
+def test_a_students_own_server_configuration_is_ignored(bob: User) -> None:
+    assert bob.request("GET", "api/contents").headers.get("Access-Control-Allow-Origin") != "*"
+
+
+def test_a_server_on_loopback_answers_only_its_own_account(prof: User, ann: User, bob: User) -> None:
+    for owner, port in ((ann, 7001), (prof, 7002)):
+        owner.shell(f"(python -m http.server --bind :: {port} &> /dev/null &)")
+        probe = PROBE.format(host="127.0.0.1", port=port)
+        eventually(lambda: "open" in owner.shell(probe), "the lab's server")  # noqa: B023
+    kernel = ann.api("POST", "api/kernels")["id"]
+    kernel_port = json.loads(ann.shell(f"cat $JUPYTER_RUNTIME_DIR/kernel-{kernel}.json; echo"))["iopub_port"]
+    eventually(lambda: "open" in ann.shell(PROBE.format(host="127.0.0.1", port=kernel_port)), "the kernel")
+    targets = [("127.0.0.1", 7001), ("::1", 7001), ("127.0.0.1", 7002), ("127.0.0.1", kernel_port)]
+    probes = " ".join(f"({PROBE.format(host=host, port=port)}) &" for host, port in targets)
+    assert bob.shell(f"({probes} wait)").split() == ["closed"] * len(targets)
+    assert "open" in ann.shell(PROBE.format(host="::1", port=7001))
+    ann.request("DELETE", f"api/kernels/{kernel}")
+
+
+def test_a_student_works_in_a_service_with_limits_and_has_no_other_shell(server: Machine, ann: User) -> None:
+    unit = ann.shell("grep ^0:: /proc/self/cgroup").strip().rpartition("/")[2]
+    limits = server.run("systemctl", "show", "--property=MemoryMax,TasksMax,LimitFSIZE", unit).split()
+    assert sorted(limits) == [f"LimitFSIZE={2**30}", f"MemoryMax={2**31}", "TasksMax=1024"]
+    ann.shell("touch /tmp/mine /var/tmp/mine")
+    assert not server.path("/tmp/mine").exists() and not server.path("/var/tmp/mine").exists()
+    assert server.run("getent", "passwd", "ann").endswith("nologin\n")
 
 
 def test_staff_grade_in_the_sandbox(server: Machine, prof: User) -> None:
@@ -277,11 +368,29 @@ def test_each_student_gets_their_own_score_and_feedback(ann: User, bob: User) ->
     bob.shell(search, status=1)
 
 
+def follow_a_feedback_link(user: User) -> None:
+    (path,) = user.api("POST", "faultlab/learner/results", name=NAME)["feedback"]["pages"]
+    with browser_page(user) as page:
+        page.goto(f"{user.server}lab/workspaces/feedback/tree/{path}")
+        feedback = page.frame_locator(".jp-HTMLViewer iframe")
+        link = feedback.locator("tr.task a").last
+        target = feedback.locator(f"[id='{link.get_attribute('href').removeprefix('#')}']")
+        expect(target).not_to_be_in_viewport()
+        link.click()
+        expect(target).to_be_in_viewport()
+
+
+@pytest.mark.browser
+def test_a_link_in_the_feedback_leads_to_its_task(ann: User) -> None:
+    in_a_thread(follow_a_feedback_link, ann)
+
+
 def test_an_exam_score_reaches_only_its_student_and_names_its_grader(prof: User, ann: User, bob: User) -> None:
     prof.shell("echo 'assignments.oral = {points = 20, weight = 1}' >> course.toml")
     assert "add --by" in prof.shell("faultlab score oral --student ann 13", status=1)
     history = prof.shell("faultlab score oral --student ann 13 --by ta && faultlab score --student ann")
     assert "prof (grading view)" in history and "ta (terminal)" in history
+    prof.shell("faultlab feedback oral")
     assert "oral: 13 of 20" in ann.api("POST", "faultlab/learner/home")["syllabus"]["rules"]
     assert "13 of 20" not in bob.shell("faultlab progress")
 
@@ -298,3 +407,50 @@ def test_running_setup_again_adds_a_student_and_keeps_every_edit(server: Machine
     rows = people["prof"].shell("faultlab export --total all.csv > /dev/null && cat all.csv").splitlines()
     assert [row.partition(",")[0] for row in rows[-3:]] == ["ann", "bob", "cid"]
     assert User("cid").log_in(password, "/hub/home").url == f"{URL}/hub/home"
+
+
+def test_full_home_folders_stop_neither_submitting_nor_grading(server: Machine, people: dict[str, User]) -> None:
+    ann, bob, prof = people.values()
+    answer(bob, "counters")
+    server.run("mount", "-o", "remount,size=100m", "/home")
+    try:
+        assert "No space left" in ann.shell("cat /dev/zero > filler", status=1)
+        assert "Submitted" in bob.shell(f"faultlab submit {NAME}")
+        assert "bob ... 15 of 100" in prof.shell(f"faultlab grade {NAME}")
+    finally:
+        ann.shell("rm filler")
+
+
+def test_a_renewed_certificate_is_served_without_stopping_anyone(server: Machine, ann: User, prof: User) -> None:
+    started = [user.api("GET", "api/status")["started"] for user in (ann, prof)]
+    issue_certificate(server)
+    server.run("systemctl", "try-reload-or-restart", places.UNIT.stem)
+
+    def is_back() -> bool:
+        with suppress(requests.ConnectionError):  # includes the old certificate, which nobody trusts now
+            return all(user.request("GET", "api/status").ok for user in (ann, prof))
+        return False
+
+    eventually(is_back, "the new proxy")
+    assert [user.api("GET", "api/status")["started"] for user in (ann, prof)] == started
+
+
+def test_an_upgrade_moves_the_staff_folder_out_of_home(server: Machine, people: dict[str, User]) -> None:
+    server.run("systemctl", "stop", places.UNIT.stem)
+    scores = server.path(STAFF_FOLDER / "grading/scores/entered.jsonl").read_bytes()
+    server.run("rm", "/home/grader", places.ADDRESS)
+    server.run("usermod", "--move-home", "--home", "/home/grader", "grader")
+    assert "--url" in server.run("faultlab", "setup-hub", status=1)
+    server.run("faultlab", "setup-hub", "--url", URL)
+    assert server.path(STAFF_FOLDER / "grading/scores/entered.jsonl").read_bytes() == scores
+    assert server.path("/home/grader").readlink() == places.GRADER_HOME
+
+
+def test_a_revoked_accounts_token_and_cookie_stop_working(server: Machine, ann: User, bob: User) -> None:
+    server.run("gpasswd", "-d", "bob", places.STUDENT_GROUP)
+    restart_hub(server)
+    for user, is_allowed in ((ann, True), (bob, False)):
+        headers = {"Authorization": f"token {user.token}"}
+        assert User(user.name).session.get(f"{URL}/hub/api/users/{user.name}", headers=headers).ok == is_allowed
+    assert not User("bob").session.post(f"{URL}/hub/api/users/bob/server", headers=headers).ok
+    assert not bob.visit(f"{URL}/hub/spawn").ok

@@ -8,13 +8,14 @@ import subprocess
 import sys
 import zipfile
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 from click.testing import CliRunner
 
 import install
 from autograder.cli import main
-from autograder.hub import accounts, server, staff_folder
+from autograder.hub import accounts, address, places, server, staff_folder
 from autograder.sandbox import backends
 from autograder.workflow import releasing
 from autograder.workflow.course import CourseError
@@ -64,6 +65,44 @@ def test_setup_needs_root_and_the_students_install(monkeypatch: pytest.MonkeyPat
     monkeypatch.setattr(sys, "platform", "linux")
     with pytest.raises(CourseError, match=message):
         server._check_prerequisites(install.ROOT, ["prof"])
+
+
+@pytest.mark.parametrize(
+    "url",
+    ["hub.example.edu", "http://hub.example.edu", "https://10.0.0.1", "https://a.edu/hub", "https://a.edu:99999", ""],
+)
+def test_an_address_needs_https_and_a_name_that_can_have_others_under_it(url: str) -> None:
+    result = CliRunner().invoke(main, ["setup-hub", "--url", url])
+    assert result.output.startswith(f"Error: {url!r} can't be the hub's address.") and result.output.count("\n") == 1
+
+
+def test_any_address_gives_a_browsers_origin_or_a_one_line_error() -> None:
+    rng, accepted = random.Random(0), 0
+    pieces = ["Hub", "a.", "a.", "edu", ".localhost", "1", "-", ".", ":443", ":80", "/", "@", "\n", "я"]
+    for _attempt in range(10_000):
+        text = rng.choice(["https://", "HTTP://", ""]) + "".join(rng.choices(pieces, k=rng.randrange(5)))
+        try:
+            origin = address.parse(text)
+        except CourseError as error:
+            assert str(error).isprintable()
+        else:
+            url = urlsplit(origin)
+            assert url.hostname == urlsplit(text).hostname and not url.path and address.parse(origin) == origin
+            assert (url.scheme, url.port) not in (("https", 443), ("http", 80))
+            assert url.scheme == "https" or url.hostname.endswith(".localhost")
+            accepted += 1
+    assert accepted > 50
+
+
+def test_setup_stops_if_the_home_folders_can_fill_the_exchanges_disk(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(server, "_check_prerequisites", lambda source, staff: None)
+    monkeypatch.setattr(accounts, "set_up_grader", lambda: pytest.fail("setup went on"))
+    monkeypatch.setattr(places, "HOMES", tmp_path)
+    monkeypatch.setattr(places, "EXCHANGE", tmp_path / "not" / "created")
+    with pytest.raises(CourseError, match="shares a disk"):
+        list(server.set_up(install.ROOT, ["prof"], [], address.TRIAL))
 
 
 @pytest.fixture

@@ -4,45 +4,46 @@ from __future__ import annotations
 
 import json
 import re
-import time
-from collections.abc import Callable
 from functools import cached_property
 from typing import Any
 
 import requests
 import websocket
 
-URL = "http://127.0.0.1:8000"
-GRADING = "/services/grading/"
-TIMEOUT_S = 600
+from tests.hub.machine import TIMEOUT_S, eventually
 
-
-def eventually(condition: Callable[[], Any], what: str) -> Any:
-    deadline = time.monotonic() + TIMEOUT_S
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timed out waiting for {what}"
-        time.sleep(0.2)
-    return result
+HOST = "hub.localhost"
+URL = f"https://{HOST}"
+GRADING = f"https://grading--service.{HOST}/services/grading/"
 
 
 class User:
-    """`server` is the path of the Jupyter server that this user works in."""
+    """`server` is the address of the Jupyter server that this user works in."""
+
+    certificate = ""  # the file with the hub's certificate, which signs itself
 
     def __init__(self, name: str, server: str = "") -> None:
-        self.name, self.server = name, server or f"/user/{name}/"
+        self.name, self.server = name, server or f"https://{name}.{HOST}/user/{name}/"
         self.session = requests.Session()
         self.session.trust_env = False
+        self.session.verify = self.certificate
         self.session.headers["Connection"] = "close"  # The proxy may close an idle one just as it's reused.
 
-    def visit(self, path: str) -> requests.Response:
-        return self.session.get(URL + path, timeout=TIMEOUT_S, headers={"Sec-Fetch-Mode": "navigate"})
+    def visit(self, url: str) -> requests.Response:
+        return self.session.get(url, timeout=TIMEOUT_S, headers={"Sec-Fetch-Mode": "navigate"})
 
     def log_in(self, password: str, then: str = "", typed: str = "") -> requests.Response:
         """Return the page that the login leads to. `typed` is another spelling of the username."""
-        self.visit("/hub/login")
-        xsrf = self.session.cookies.get("_xsrf", path="/hub/")
+        self.visit(f"{URL}/hub/login")
+        xsrf = self.session.cookies.get("_xsrf", domain=HOST)
         form = {"username": typed or self.name, "password": password, "_xsrf": xsrf}
         return self.session.post(f"{URL}/hub/login", params={"next": then}, data=form, timeout=TIMEOUT_S)
+
+    def create_token(self) -> None:
+        """Do what the hub's Token page does, and keep the result in `token`."""
+        self.visit(f"{URL}/hub/token")
+        headers = {"X-XSRFToken": self.session.cookies.get("_xsrf", domain=HOST)}
+        self.token = self.session.post(f"{URL}/hub/api/users/{self.name}/tokens", headers=headers).json()["token"]
 
     @cached_property
     def lab(self) -> dict[str, Any]:
@@ -58,7 +59,7 @@ class User:
 
     def request(self, method: str, path: str, /, **body: Any) -> requests.Response:
         headers = {"Authorization": f"token {self.lab['token']}"}
-        url = URL + self.server + path
+        url = self.server + path
         return self.session.request(method, url, json=body or None, headers=headers, timeout=TIMEOUT_S)
 
     def api(self, method: str, path: str, /, **body: Any) -> Any:
@@ -69,9 +70,9 @@ class User:
     def shell(self, command: str, status: int = 0) -> str:
         """Type a command into a new Lab terminal, assert its exit status, and return its output."""
         name = self.api("POST", "api/terminals")["name"]
-        address = f"{URL.replace('http', 'ws')}{self.server}terminals/websocket/{name}"
+        address = f"{self.server.replace('https', 'wss')}terminals/websocket/{name}"
         header = {"Authorization": f"token {self.lab['token']}"}
-        terminal = websocket.create_connection(address, TIMEOUT_S, header=header)
+        terminal = websocket.create_connection(address, TIMEOUT_S, header=header, sslopt={"ca_certs": self.certificate})
         try:
             terminal.send(json.dumps(["stdin", f"echo; echo begin:$$; {command}; echo end:$?:\r"]))
             screen = ""

@@ -181,7 +181,7 @@ def test_every_import_is_declared_or_comes_with_what_is_declared() -> None:
     hub = [path for path in files if path.is_relative_to(ROOT / "autograder" / "hub")]
     assert not breaches([path for path in files if path not in hub], allowed)
     # JupyterHub is declared in the `hub` extra, which only a class server installs.
-    assert not breaches(hub, allowed | {"jupyterhub"})
+    assert not breaches(hub, allowed | {"jupyterhub", "systemdspawner"})
 
 
 def test_no_module_has_a_leading_underscore() -> None:
