@@ -94,7 +94,7 @@ def test_emailed_work_keeps_its_timestamp_when_it_arrives_again_through_the_exch
     (folder / "timestamp.txt").write_text(f"{ON_TIME} UTC")
     course.hand_in("ann", course.filled(), when=LATE)
     instructor.collect(course.course(), "counter")
-    assert (folder / "timestamp.txt").read_text() == ON_TIME
+    assert (folder / "timestamp.txt").read_text() == f"{ON_TIME} UTC"
 
 
 def test_resubmitting_earlier_work_replaces_what_was_emailed_in_between(course):
