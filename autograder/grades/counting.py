@@ -206,9 +206,9 @@ class Rule:
                 stored = self._gradebook.find_submission(assignment, student).extension
                 extension = stored and Extensions(self._grading, assignment, zone).length(student, due, stored)
                 late = status._late(submission.time, due, extension)
-        lateness = {"late": late, "late_span": calendar.lateness(submission.time, late, zone)}
+        span = calendar.lateness(submission.time, late, zone) if submission.time else None
         row = status._empty_row(assignment, student, {}, max_score=0)
-        return row | lateness | {"timestamp": submission.time, "duedate": due}
+        return row | {"timestamp": submission.time, "duedate": due, "late": late, "late_span": span}
 
     @cached_property
     def _syllabus(self) -> syllabus.Syllabus:
