@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from autograder.context import override
-from autograder.grades import released, status, waiting
+from autograder.grades import counting, released, status, waiting
 from autograder.grades.record import ClassGrades, Grade
 from autograder.submissions import files
 from autograder.submissions.student_ids import key
@@ -51,7 +51,8 @@ def deliver(course: Course, assignment: str, student: str, release: bool = False
         run_step(course, GenerateFeedback, assignment, student, force=True)
     run_step(course, course.api.exchange.ReleaseFeedback, assignment, student, is_rendered=True)
     team_feedback.deliver(course, assignment, student)
-    released.write_page(grading, assignment, student, released.Page(marks, _fingerprint(grade)))
+    passed_over = counting.passed_over(grading, assignment).get(student)
+    released.write_page(grading, assignment, student, released.Page(marks, _fingerprint(grade, passed_over)))
     return sorted((grading / "feedback" / student / assignment).glob("*.html"))
 
 
@@ -94,7 +95,9 @@ def _outdated(course: Course, assignment: str, record: ClassGrades) -> set[str]:
         return set()
     marks = _marks(course, assignment)
     grade_of = record.of(assignment) if course.syllabus.uses(assignment) else {}
-    current = {student: released.Page(marks[student], _fingerprint(grade_of.get(student))) for student in students}
+    passed_over = counting.passed_over(course.grading, assignment)
+    fingerprints = {student: _fingerprint(grade_of.get(student), passed_over.get(student)) for student in students}
+    current = {student: released.Page(marks[student], fingerprints[student]) for student in students}
     return {name for name, page in current.items() if released.read_page(course.grading, assignment, name) != page}
 
 
@@ -121,7 +124,7 @@ def _lacks_page(course: Course, assignment: str, student: str) -> bool:
     return False
 
 
-def _fingerprint(grade: Grade | None) -> str:
+def _fingerprint(grade: Grade | None, passed_over: str | None) -> str:
     """Digest what a page says about a grade. Work for an assignment that the course doesn't use has none."""
     if grade is None:
         return "none"
@@ -132,6 +135,8 @@ def _fingerprint(grade: Grade | None) -> str:
     if doubt in (*status.STATUSES, waiting.FREE_DAYS.status):  # these can depend on work that a page doesn't know about
         doubt = None
     facts = [grade.student, grade.entry and grade.entry.new, doubt, *times, *(f"{number:.4f}" for number in numbers)]
+    if passed_over:  # the page says why this later submission doesn't count
+        facts.append(passed_over)
     return files.digest(repr(facts).encode())[:16]
 
 

@@ -14,7 +14,7 @@ from autograder.grades.team_names import is_placeholder
 from autograder.submissions import files, provenance, swapping, timestamps, versions
 from autograder.submissions.provenance import Origin
 from autograder.submissions.student_ids import key
-from autograder.workflow import earlier_work, notices, regrouping, team_choice, team_scores
+from autograder.workflow import earlier_work, grading_state, notices, regrouping, team_choice, team_scores
 from autograder.workflow.course import Course, run_step
 from autograder.workflow.unmarked_copies import Authors
 from faultlab.i18n import N_, _
@@ -51,6 +51,9 @@ def share(course: Course, assignment: str, blocked: dict[str, str] | None = None
     work_notes = _share_work(course, assignment, {} if blocked is None else blocked)
     extension_notes = team_extensions.share(course, assignment)
     passed_over = earlier_work.choose(course, assignment)
+    for member in sorted(passed_over.keys() & set().union(*enrollment.teams(course.grading, assignment))):
+        if grading_state.needs_grading(course, assignment, member):  # a teammate may have manual scores for that work
+            team_scores.save(course, assignment, member, restore_later=True)
     notices.publish(course)
     # Where earlier work counts, saying that the latest was shared would only mislead.
     notes += [note for members, note in work_notes if passed_over.keys().isdisjoint(members)]
