@@ -54,7 +54,8 @@ def import_work(
                 tables = {os.path.abspath(path) for path in (roster, times) if path}
                 files = _source_files(source, scratch, report)
                 files = [file for file in files if os.path.abspath(file.path) not in tables]
-            worksheet = (times and lms_worksheet.read(times)) or (roster and lms_worksheet.read(roster))
+            sheets = (lms_worksheet.read(path) for path in (times, roster) if path)
+            worksheet = next(filter(None, sheets), None)
             roster = roster or (worksheet.path if worksheet else None)
             request = timing.Request(source, assignment, worksheet, times, timezone, on_time)
             plan = Planner(course, request, roster, scratch, report)
