@@ -130,7 +130,8 @@ def _fingerprint(grade: Grade | None, passed_over: str | None) -> str:
         return "none"
     work = grade.notebook
     times = [work.row[name] for name in ("timestamp", "duedate", "extension")]
-    numbers = [*work.late, work.penalty, work.score or 0, *sorted(part.score for part in work.parts)]
+    scores = [] if work.score is None else [work.score, *sorted(part.score for part in work.parts)]
+    numbers = [*work.late, work.penalty, *scores]
     doubt = grade.waiting.cause.status if grade.waiting else None
     if doubt in (*status.STATUSES, waiting.FREE_DAYS.status):  # these can depend on work that a page doesn't know about
         doubt = None
