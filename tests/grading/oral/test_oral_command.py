@@ -158,7 +158,7 @@ def test_a_seed_reproduces_its_questions_and_a_rerun_keeps_the_entered_scores(ro
     (root / "course.toml").write_text(f'use = ["{NAME}"]\n' + table)
     assert "Saved: 1." in faultlab("score", f"oral-{NAME}", "--from", str(scores))
     faultlab("export", "--total", str(root / "total.csv"))
-    assert re.search(r"^ann,.*\b50\b", (root / "total.csv").read_text(encoding="utf-8-sig"), re.MULTILINE)
+    assert re.search(r"^ann,.*,3\.0$", (root / "total.csv").read_text(encoding="utf-8-sig"), re.MULTILINE)
 
 
 def test_knowing_the_seed_option_is_not_enough_to_generate_the_answers(root):

@@ -159,8 +159,8 @@ def test_the_worked_example_from_build_to_final_grade(example, monkeypatch):
         gradebook.db.commit()
     faultlab("export", "--total", "final.csv")
     with (example / "final.csv").open(encoding="utf-8-sig") as file:
-        totals = {row["student_id"]: float(row["total"]) for row in csv.DictReader(file)}
-    assert totals == {"right": 38, "wrong": 16, "blank": 0}
+        totals = {row["student_id"]: row["total"] for row in csv.DictReader(file)}
+    assert totals == {"right": "38.0", "wrong": "", "blank": "0.0"}, "one written answer has no score yet"
 
     # A task that's added after grading began.
     with (example / "solutions" / f"{NAME}.md").open("a") as file:

@@ -197,6 +197,8 @@ def test_a_gradebook_from_a_backup_gets_the_grades_that_it_lacks(graded):
     put(graded, "olga", {"counter.ipynb": graded.filled(graded.WRONG)})
     faultlab("grade", "counter", "--student", "olga")
     path.write_bytes(before)
+    assert "To keep it as it is, delete" in faultlab("grade", "counter", ok=False)
+    path.with_suffix(".spare").unlink()
     assert "[1/1] olga" in faultlab("grade", "counter", "--student", "olga")
     assert graded.grades()["olga"]["cells"]["limit"][0] == 0.0
 
