@@ -106,3 +106,4 @@ def test_the_tasks_agree_with_the_grade_and_the_link_opens_the_latest_page(cours
         exercise.results.get_by_role("button", name="Read the feedback").click()
         expect(page.frame_locator(".jp-HTMLViewer iframe").get_by_text(text)).to_be_visible()
         page.locator(".lm-TabBar-tab.fx-exercise-tab").click()
+        exercise.show("Results")

@@ -46,7 +46,7 @@ export class Focus {
     }, { capture: true });
     // Otherwise, focusing a control would add its cell to the selection.
     exercise.panel.node.addEventListener("focusin", ({ target, relatedTarget }) => {
-      // Coming from outside the panel, the focus is only returning from another window, a tab, or a dialog.
+      // Coming from outside the panel, the focus is only returning from another window or a dialog.
       const hasMoved = exercise.panel.node.contains(relatedTarget);
       if (hasMoved && target.closest(".jp-Cell:not(.fx-editor)")) exercise.sidebar.uncoverNotebook();
       if (target.closest(".fx-footer, .fl-workbench, .fl-oncall")) exercise.panel.content.deselectAll();
