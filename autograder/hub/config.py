@@ -18,6 +18,9 @@ SERVICE = "grading"
 PROXY = "configurable-http-proxy"
 # Generous, because a whole class logs in at the same time.
 START_TIMEOUT_S = 300
+# In a student's private /tmp, so that their server starts even when /home is full. If IPython's folder exists at that
+# point, Jupyter tries to migrate its settings, and crashes if it can't write.
+SCRATCH_FOLDERS = {"JUPYTER_RUNTIME_DIR": "/tmp/jupyter", "IPYTHONDIR": "/tmp/ipython"}
 
 
 def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None:
@@ -46,8 +49,7 @@ def configure(c: Any, *, language: str = "en", grading_port: int = 9999) -> None
     c.Spawner.mem_limit = spawner.MEMORY_LIMIT
     c.Spawner.disable_user_config = True
     c.Spawner.cmd = start_command("student")
-    # The runtime folder is in the server's private /tmp, so a student can still log in to clean up a full disk.
-    c.Spawner.environment = {**_lab_environment("student", language), "JUPYTER_RUNTIME_DIR": "/tmp/jupyter"}
+    c.Spawner.environment = {**_lab_environment("student", language), **SCRATCH_FOLDERS}
     c.Spawner.default_url = f"/lab/tree/course/{language}/index.ipynb"
     c.Spawner.http_timeout = c.Spawner.start_timeout = START_TIMEOUT_S
 

@@ -372,9 +372,9 @@ def follow_a_feedback_link(user: User) -> None:
     (path,) = user.api("POST", "faultlab/learner/results", name=NAME)["feedback"]["pages"]
     with browser_page(user) as page:
         page.goto(f"{user.server}lab/workspaces/feedback/tree/{path}")
-        feedback = page.frame_locator(".jp-HTMLViewer iframe")
+        feedback = page.frame_locator(".jp-HTMLViewer iframe[srcdoc]")
         link = feedback.locator("tr.task a").last
-        target = feedback.locator(f"[id='{link.get_attribute('href').removeprefix('#')}']")
+        target = feedback.locator(f"[id='{link.get_attribute('href').partition('#')[2]}']")
         expect(target).not_to_be_in_viewport()
         link.click()
         expect(target).to_be_in_viewport()
@@ -409,12 +409,15 @@ def test_running_setup_again_adds_a_student_and_keeps_every_edit(server: Machine
     assert User("cid").log_in(password, "/hub/home").url == f"{URL}/hub/home"
 
 
-def test_full_home_folders_stop_neither_submitting_nor_grading(server: Machine, people: dict[str, User]) -> None:
+def test_full_home_folders_block_no_login_submission_or_grading(server: Machine, people: dict[str, User]) -> None:
     ann, bob, prof = people.values()
     answer(bob, "counters")
+    ann.shell("mkdir -p ~/.ipython")
     server.run("mount", "-o", "remount,size=100m", "/home")
     try:
         assert "No space left" in ann.shell("cat /dev/zero > filler", status=1)
+        ann.restart_server()
+        assert ann.lab
         assert "Submitted" in bob.shell(f"faultlab submit {NAME}")
         assert "bob ... 15 of 100" in prof.shell(f"faultlab grade {NAME}")
     finally:

@@ -45,6 +45,12 @@ class User:
         headers = {"X-XSRFToken": self.session.cookies.get("_xsrf", domain=HOST)}
         self.token = self.session.post(f"{URL}/hub/api/users/{self.name}/tokens", headers=headers).json()["token"]
 
+    def restart_server(self) -> None:
+        url, headers = f"{URL}/hub/api/users/{self.name}/server", {"Authorization": f"token {self.token}"}
+        self.session.delete(url, headers=headers)
+        eventually(lambda: self.session.post(url, headers=headers).ok, "the old server to stop")
+        del self.lab
+
     @cached_property
     def lab(self) -> dict[str, Any]:
         """Wait for JupyterLab, and return its page's configuration."""
