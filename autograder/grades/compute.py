@@ -13,7 +13,7 @@ from collections.abc import Container, Sequence
 from pathlib import Path
 from typing import Any
 
-from autograder.grades import archived, enrollment, entered, late_days, status, syllabus_dates, waiting
+from autograder.grades import archived, counting, enrollment, entered, late_days, status, syllabus_dates, waiting
 from autograder.grades.record import ClassGrades, Grade
 from autograder.grades.score_log import Change
 from autograder.grades.syllabus import Syllabus
@@ -36,7 +36,7 @@ def class_grades(
         return not assignments or name in assignments
 
     grading = Path(folders.root, "grading")
-    stored = list(status.rows(gradebook, folders))
+    stored = list(counting.mark_outdated(status.rows(gradebook, folders), folders.config, gradebook))
     people = entered.class_list(stored, () if stored else gradebook.students, grading)
     # A conflict over one assignment's due date shouldn't block the others, unless they share the free late days.
     needed = [row for row in stored if is_selected(row["assignment"]) or syllabus._free_days]

@@ -12,7 +12,7 @@ The versions are stored in `grading/counted/<assignment>.json`, so reading a gra
 import contextlib
 import datetime
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -21,10 +21,8 @@ from typing import Any, NamedTuple
 from autograder.grades import calendar, enrollment, entered, late_days, status, syllabus
 from autograder.grades.extensions import Extensions
 from autograder.grades.syllabus_dates import Applied
-from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row
 from autograder.submissions.student_ids import key
-from autograder.submissions.versions import Version
 from faultlab.atomic import atomic_write
 from faultlab.i18n import N_, _
 
@@ -61,11 +59,6 @@ class History:
     @property
     def is_latest_passed_over(self) -> bool:
         return self.submissions[self.counted] != self.submissions[-1]
-
-    def unseen(self, sent: list[Version]) -> list[Version]:
-        """Return the submissions in the exchange, or none if the last of them has already been passed over."""
-        is_seen = sent and self.is_latest_passed_over and any(one.arrived == sent[-1].time for one in self.submissions)
-        return [] if is_seen else sent
 
     def explain(self, rules: syllabus.Syllabus) -> str:
         """Say why the latest submission doesn't count, in words that suit both staff and students, or return ""."""
@@ -134,6 +127,17 @@ def passed_over(grading: Path, assignment: str) -> dict[str, str]:
     return {student: one.submissions[-1].fingerprint for student, one in histories.items() if one.is_latest_passed_over}
 
 
+def mark_outdated(rows: Iterable[dict[str, Any]], config: Any, gradebook: Any) -> Iterator[dict[str, Any]]:
+    """Yield `status.rows`, marking each grade whose work no longer counts, for example because of an extension."""
+    rule = Rule(config, gradebook)
+    for row in rows:
+        history = rule.histories(row["assignment"]).get(row["student_id"])
+        is_outdated = (
+            history and row["score"] is not None and rule.outdates(row["assignment"], history, row["timestamp"])
+        )
+        yield row | {"status": status.OUTDATED} if is_outdated else row
+
+
 class Rule:
     """Chooses by the deadlines in a gradebook of either kind. Raises SyllabusError."""
 
@@ -161,14 +165,10 @@ class Rule:
         return max(indexes, key=rank) if len(indexes) > 1 else 0
 
     def outdates(self, assignment: str, history: History, graded_time: datetime.datetime | None) -> bool:
-        """Return whether another submission than the graded one counts by now, for example because of an extension."""
         counted = history.submissions[history.counted]
         if history.is_latest_passed_over and counted.time != graded_time:
             return True
-        try:
-            return history.submissions[self.choose(assignment, history)] != counted
-        except SyllabusError:  # the commands that need the file report it
-            return False
+        return history.submissions[self.choose(assignment, history)] != counted
 
     def can_score(self, assignment: str, student: str, submission: Submission) -> bool:
         if (assignment, student, submission) not in self._can_score:

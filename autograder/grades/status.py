@@ -13,7 +13,7 @@ from typing import Any, NamedTuple
 
 from autograder.grades import calendar, enrollment, submission_times
 from autograder.submissions import files as submission_files
-from autograder.submissions import versions
+from autograder.submissions import swapping, versions
 from autograder.submissions.student_ids import Spellings, key
 from faultlab.console import escape_controls
 from faultlab.i18n import N_
@@ -167,9 +167,6 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
     """Yield a row for each assignment and student, or `only` for one (assignment, student) pair.
 
     Students come from the gradebook, the submitted folder, and the exchange. Dropped students are left out."""
-    from autograder.grades import counting  # it needs the syllabus, which depends on this module
-
-    rule = counting.Rule(course.config, gradebook)
     dropped = enrollment.dropped(Path(course.root, "grading"))
     zone = submission_times.calendar_zone(Path(course.root))
     names = {student.id: {name: getattr(student, name) for name in _NAMES} for student in gradebook.students}
@@ -195,13 +192,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             except ValueError:  # includes nbgrader's MissingEntry
                 yield row
                 continue
-            history = rule.histories(assignment.name).get(student)
-            theirs = sent.get(student, [])
-            _add_grade(row, course, assignment, submission, history.unseen(theirs) if history else theirs)
-            # With `only`, the gradebook lacks the other deadlines that the choice depends on.
-            is_graded = row["score"] is not None
-            if history and is_graded and not only and rule.outdates(assignment.name, history, submission.timestamp):
-                row["status"] = OUTDATED
+            _add_grade(row, course, assignment, submission, sent.get(student))
             row["late_span"] = calendar.lateness(submission.timestamp, row["late"], zone)
             yield row
 
@@ -307,6 +298,8 @@ def _sent_with_teams(course: Any, assignment: str, spellings: Spellings, only: s
 
 def _is_superseded(course: Any, submitted: Path, time: _Time, sent: _Versions | None) -> bool:
     """Whether the exchange has newer, different work that the next collection will take."""
+    if (passed_over := swapping.latest_of(submitted)).is_dir():  # compare with the latest work, not with what counts
+        submitted, time = passed_over, swapping.time_of(passed_over)
     if not time or not sent:
         return False
     latest = sent[-1]

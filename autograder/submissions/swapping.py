@@ -14,6 +14,8 @@ from pathlib import Path
 from autograder.submissions import files as submission_files
 from autograder.submissions import timestamps
 
+LATEST = "-latest"
+
 
 def state_of(target: Path) -> str:
     """Return "<fingerprint> <timestamp>" for the submission in `target`, or "" if it's missing or unreadable."""
@@ -27,6 +29,16 @@ def state_of(target: Path) -> str:
 def shelf_of(target: Path) -> Path:
     """Return `grading/replaced/<student>` for the folder `grading/<step>/<student>/<assignment>`."""
     return target.parents[2] / "replaced" / target.parent.name
+
+
+def latest_of(target: Path) -> Path:
+    """Return where the latest submission waits while `target` has an earlier one that counts instead."""
+    return shelf_of(target) / f"{target.name}{LATEST}"
+
+
+def time_of(folder: Path) -> datetime.datetime | None:
+    text = timestamps.written_in(folder / submission_files.TIMESTAMP)
+    return timestamps.time_in(text) if text else None
 
 
 def swap(new: Path, target: Path) -> Path | None:

@@ -14,12 +14,10 @@ from pathlib import Path
 from autograder.grades import status
 from autograder.grades.counting import History, Record, Rule, Submission
 from autograder.grades.enrollment import Team
-from autograder.submissions import files, preflight, provenance, swapping, timestamps, versions
+from autograder.submissions import files, preflight, provenance, swapping, versions
 from autograder.submissions.student_ids import Spellings, key
 from autograder.workflow import grading_state, regrouping
 from autograder.workflow.course import Course, CourseError, trusted_in
-
-_LATEST = "-latest"
 
 
 @dataclass
@@ -35,7 +33,7 @@ class _Kept:
 
 def restore_latest(course: Course, assignment: str) -> None:
     """Undo `choose`. If staff have corrected the earlier work, their version is kept and takes part in the next one."""
-    waiting = list((course.grading / "replaced").glob(f"*/{assignment}{_LATEST}"))
+    waiting = list((course.grading / "replaced").glob(f"*/{assignment}{swapping.LATEST}"))
     if not waiting:
         return
     files.finish_swaps(course.grading / "submitted")
@@ -46,7 +44,7 @@ def restore_latest(course: Course, assignment: str) -> None:
             history = histories.get(latest.parent.name)
             counted = history.submissions[history.counted] if history else None
             has_same_files = counted is not None and files.fingerprint(target) == counted.fingerprint
-            has_same_time = counted is not None and _time_of(target) == counted.time
+            has_same_time = counted is not None and swapping.time_of(target) == counted.time
             if not (has_same_files or has_same_time):  # someone has put new work there by hand
                 latest.rename(swapping._free_place(target))
                 continue
@@ -60,8 +58,8 @@ def restore_latest(course: Course, assignment: str) -> None:
 @contextlib.contextmanager
 def latest_in_place(course: Course) -> Iterator[None]:
     """For a step that may touch any assignment."""
-    waiting = (course.grading / "replaced").glob(f"*/*{_LATEST}")
-    assignments = sorted({path.name.removesuffix(_LATEST) for path in waiting})
+    waiting = (course.grading / "replaced").glob(f"*/*{swapping.LATEST}")
+    assignments = sorted({path.name.removesuffix(swapping.LATEST) for path in waiting})
     for assignment in assignments:
         restore_latest(course, assignment)
     try:
@@ -103,7 +101,7 @@ def choose(course: Course, assignment: str) -> dict[str, str]:
     for student in sources:
         target = submitted / student / assignment
         swapping.shelf_of(target).mkdir(parents=True, exist_ok=True)
-        swapping._swap(scratch / student, target, backup=swapping.shelf_of(target) / f"{assignment}{_LATEST}")
+        swapping._swap(scratch / student, target, backup=swapping.latest_of(target))
     regrouping._fresh_scratch_path(course)
     return {student: record.histories[student].explain(course.syllabus) for student in sources}
 
@@ -112,14 +110,11 @@ def _graded_states(course: Course, assignment: str) -> dict[str, str]:
     states, expected = {}, [path.stem for path in course.originals(assignment)]
     for student in grading_state.graded_students(course, assignment):
         submitted, graded = (course.grading / step / student / assignment for step in ("submitted", "autograded"))
-        if _time_of(submitted) == _time_of(graded) and not status.has_changed(submitted, graded, expected):
+        if swapping.time_of(submitted) == swapping.time_of(graded) and not status.has_changed(
+            submitted, graded, expected
+        ):
             states[student] = swapping.state_of(submitted)
     return states
-
-
-def _time_of(folder: Path) -> datetime.datetime | None:
-    text = timestamps.written_in(folder / files.TIMESTAMP)
-    return timestamps.time_in(text) if text else None
 
 
 class _Finder:
@@ -205,7 +200,7 @@ class _Finder:
 
     def _add(self, kept: list[_Kept], owner: str, folder: Path) -> _Kept:
         """Add a folder to `kept`. If it has a known version's files or time, it's a copy or a correction of that."""
-        fingerprint, time = self._fingerprint(folder) or "", _time_of(folder)
+        fingerprint, time = self._fingerprint(folder) or "", swapping.time_of(folder)
         same = [version for version in kept if version.fingerprint == fingerprint or (time and version.time == time)]
         for version in same:
             if (version.fingerprint, version.time) != (fingerprint, time):

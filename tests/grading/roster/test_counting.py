@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from autograder.workflow import grading_state, instructor, sources
+from autograder.workflow import grades, grading_state, instructor, sources
 
 CLASS = "id,name,Team\nann,Ann Lee,Red\nbob,Bob Ray,Red\ncy,Cy Oh,Blue\n"
 ZERO = 'policy = "zero"'
@@ -37,7 +37,7 @@ def upload(school, student, notebook, day):
 
 
 def statuses(school):
-    return {row["student_id"]: row["status"] for row in grading_state.rows(school.course()) if row["score"] is not None}
+    return {row["student_id"]: row["status"] for row in grades.read(school.course()).rows if row["score"] is not None}
 
 
 @pytest.fixture(params=["exchange", "import"])
@@ -105,8 +105,10 @@ def test_late_work_replaces_a_blank_notebook_but_not_the_answers_before_it(schoo
 def test_an_extension_makes_the_later_work_count_once_it_is_graded(school, send):
     plan()
     send("ann", school.work("draft", school.WRONG), 9)
+    school("grade", "counter", "--jobs", "1")
     send("ann", school.work("final"), 11)
     school("grade", "counter", "--jobs", "1")
+    assert "too late to score" in school.page("ann")
     assert (school.labels(), statuses(school)) == ({"ann": "draft"}, {"ann": "graded"})
     school("deadline", "counter", "--extend", "2d", "--student", "ann")
     assert statuses(school) == {"ann": "newer work waits"}
