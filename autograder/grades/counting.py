@@ -20,6 +20,7 @@ from typing import Any, NamedTuple
 
 from autograder.grades import calendar, enrollment, entered, late_days, status, syllabus
 from autograder.grades.extensions import Extensions
+from autograder.grades.file_cache import until_changed
 from autograder.grades.syllabus_dates import Applied
 from autograder.grades.text import Row
 from autograder.submissions.student_ids import key
@@ -88,7 +89,10 @@ class Record:
 
     @classmethod
     def read(cls, grading: Path, assignment: str) -> Record | None:
-        path = _path(grading, assignment)
+        return cls.load(_path(grading, assignment))
+
+    @classmethod
+    def load(cls, path: Path) -> Record | None:
         try:
             saved = json.loads(path.read_bytes())
             histories = {
@@ -116,15 +120,19 @@ def _path(grading: Path, assignment: str) -> Path:
     return grading / "counted" / f"{assignment}.json"
 
 
+@until_changed
+def _histories(path: Path) -> Mapping[str, History]:
+    return (Record.load(path) or Record()).histories
+
+
 def history_of(grading: Path, assignment: str, student: str) -> History | None:
-    record = Record.read(grading, assignment)
-    return record.histories.get(student) if record else None
+    return _histories(_path(grading, assignment)).get(student)
 
 
-def passed_over(grading: Path, assignment: str) -> dict[str, str]:
-    """Return the fingerprint of each student's latest submission, if an earlier one counts instead."""
-    histories = (Record.read(grading, assignment) or Record()).histories
-    return {student: one.submissions[-1].fingerprint for student, one in histories.items() if one.is_latest_passed_over}
+def passed_over(grading: Path, assignment: str, student: str) -> str | None:
+    """Return the fingerprint of the student's latest submission, if an earlier one counts instead."""
+    history = history_of(grading, assignment, student)
+    return history.submissions[-1].fingerprint if history and history.is_latest_passed_over else None
 
 
 def mark_outdated(rows: Iterable[dict[str, Any]], config: Any, gradebook: Any) -> Iterator[dict[str, Any]]:

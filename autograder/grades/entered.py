@@ -6,11 +6,11 @@ they have no penalty, and their row gains `entered` (the change) and `notebook` 
 """
 
 from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 from autograder.grades import enrollment, final_grade, score_log, status, text
+from autograder.grades.file_cache import until_changed
 from autograder.grades.score_log import EXCUSED, Change
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Row
@@ -30,16 +30,11 @@ def overrides(entries: Entries) -> Entries:
 
 
 def read_all(grading: Path) -> Entries:
-    path = grading / score_log.ENTERED
-    try:
-        stat = path.stat()
-    except FileNotFoundError, NotADirectoryError:
-        return in_effect(score_log.read(path))  # raises if the log once had entries
-    return _read(path, (stat.st_size, stat.st_ctime_ns))
+    return _read(grading / score_log.ENTERED)
 
 
-@lru_cache(maxsize=1)  # called for every feedback page; `_version` only invalidates the cache
-def _read(path: Path, _version: tuple[int, int]) -> Entries:
+@until_changed
+def _read(path: Path) -> Entries:
     return in_effect(score_log.read(path))
 
 

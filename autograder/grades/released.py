@@ -6,11 +6,11 @@ grading/scores/released.jsonl                         a score log with the relea
 
 import json
 from collections.abc import Iterable, Sequence
-from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
 from autograder.grades import score_log
+from autograder.grades.file_cache import until_changed
 from autograder.grades.score_log import Change
 from autograder.submissions import files
 from autograder.submissions.student_ids import key
@@ -63,15 +63,11 @@ def _path(grading: Path, assignment: str, student: str) -> Path:
 
 def changes(grading: Path) -> Sequence[Change]:
     """Return the released changes to entered scores, oldest first."""
-    try:
-        stat = (grading / LOG).stat()
-    except FileNotFoundError, NotADirectoryError:
-        return ()
-    return _read(grading / LOG, (stat.st_size, stat.st_ctime_ns))
+    return _read(grading / LOG)
 
 
-@lru_cache(maxsize=1)  # called for every feedback page; `_version` only invalidates the cache
-def _read(path: Path, _version: tuple[int, int]) -> Sequence[Change]:
+@until_changed
+def _read(path: Path) -> Sequence[Change]:
     return score_log.read(path)
 
 

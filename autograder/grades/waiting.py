@@ -7,11 +7,12 @@ carries its doubt under `doubt`.
 import datetime
 import json
 import shlex
-from functools import cache, lru_cache
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
 from autograder.grades import enrollment, entered, private_tests, status
+from autograder.grades.file_cache import until_changed
 from autograder.grades.score_log import EXCUSED
 from autograder.grades.syllabus import Syllabus
 from autograder.grades.text import Row
@@ -167,23 +168,18 @@ class _OpenImports(NamedTuple):
     ungranted: frozenset[tuple[str, str]] = frozenset()
 
 
+@until_changed
 def _open_imports(path: Path) -> _OpenImports:
     """Read two keys of `lms/records.py`'s file, which is a layer above this one."""
-    try:
-        stat = path.stat()
-    except FileNotFoundError, NotADirectoryError:
-        return _OpenImports()
-    return _read_imports(path, (stat.st_size, stat.st_ctime_ns))
 
-
-@lru_cache(maxsize=1)  # called for every feedback page; `_version` only invalidates the cache
-def _read_imports(path: Path, _version: tuple[int, int]) -> _OpenImports:
     def pairs(folders: list[str]) -> frozenset[tuple[str, str]]:
         return frozenset((student, name) for student, _slash, name in (folder.partition("/") for folder in folders))
 
     try:
         records = json.loads(path.read_bytes())
         return _OpenImports(pairs(records.get("held", [])), pairs(records.get("ungranted", [])))
+    except FileNotFoundError, NotADirectoryError:
+        return _OpenImports()
     except (ValueError, TypeError, AttributeError) as error:
         message = _("{path} is corrupted. Restore it from your latest backup.", path=path)
         raise enrollment.EnrollmentError(message) from error

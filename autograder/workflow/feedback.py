@@ -51,7 +51,7 @@ def deliver(course: Course, assignment: str, student: str, release: bool = False
         run_step(course, GenerateFeedback, assignment, student, force=True)
     run_step(course, course.api.exchange.ReleaseFeedback, assignment, student, is_rendered=True)
     team_feedback.deliver(course, assignment, student)
-    passed_over = counting.passed_over(grading, assignment).get(student)
+    passed_over = counting.passed_over(grading, assignment, student)
     released.write_page(grading, assignment, student, released.Page(marks, _fingerprint(grade, passed_over)))
     return sorted((grading / "feedback" / student / assignment).glob("*.html"))
 
@@ -95,10 +95,12 @@ def _outdated(course: Course, assignment: str, record: ClassGrades) -> set[str]:
         return set()
     marks = _marks(course, assignment)
     grade_of = record.of(assignment) if course.syllabus.uses(assignment) else {}
-    passed_over = counting.passed_over(course.grading, assignment)
-    fingerprints = {student: _fingerprint(grade_of.get(student), passed_over.get(student)) for student in students}
-    current = {student: released.Page(marks[student], fingerprints[student]) for student in students}
-    return {name for name, page in current.items() if released.read_page(course.grading, assignment, name) != page}
+
+    def current_page(student: str) -> released.Page:
+        passed_over = counting.passed_over(course.grading, assignment, student)
+        return released.Page(marks[student], _fingerprint(grade_of.get(student), passed_over))
+
+    return {name for name in students if released.read_page(course.grading, assignment, name) != current_page(name)}
 
 
 def _with_new_marks(course: Course, assignment: str) -> set[str]:
