@@ -27,6 +27,7 @@ _USER_PATH = os.environ.get("PATH")
 
 assignment_argument = click.argument("assignment")
 student_filter = click.option("--student", help=N_("Include only the student with this ID."))
+ARCHIVED_TERM = "faultlab.archived_term"  # a key in the click context's `meta`
 
 
 def echo(message: object, err: bool = False) -> None:
@@ -40,7 +41,9 @@ def _echo_lines(lines: Iterable[object], err: bool = False) -> None:
 
 
 def _as_invoked(message: str) -> str:
-    """If `faultlab` isn't on the PATH, as in a clone, spell the commands in a message the way the user ran this one."""
+    """Spell the commands in a message the way the user ran this one: on an archived term, or with a path to it."""
+    if (context := click.get_current_context(silent=True)) and (term := context.meta.get(ARCHIVED_TERM)):
+        message = message.replace("`faultlab ", f"`faultlab archive {shlex.quote(term)} ")
     if Path(sys.argv[0]).name == "faultlab" and not shutil.which("faultlab", path=_USER_PATH):
         return message.replace("`faultlab ", f"`{shlex.quote(sys.argv[0])} ")
     return message

@@ -4,7 +4,7 @@ import os
 
 import click
 
-from autograder.cli.common import _announce_wait, _echo_lines, _lock, command, echo
+from autograder.cli.common import ARCHIVED_TERM, _announce_wait, _echo_lines, _lock, command, echo
 from autograder.grades.enrollment import Enrollment
 from autograder.nbgrader_ext import publishing
 from autograder.submissions import files as submission_files
@@ -103,6 +103,7 @@ def archive(name: str | None, arguments: tuple[str, ...]) -> None:
     if subcommand is None or subcommand is new_term:
         raise CourseError(_("Can't start a new term inside an archive."))
     os.environ["FAULTLAB_ROOT"] = str(archives[name])
+    context.meta[ARCHIVED_TERM] = name
     try:
         with subcommand.make_context(subcommand_name, args, parent=context) as subcontext:
             subcommand.invoke(subcontext)

@@ -77,7 +77,8 @@ class GetScores(GetGrades):
             if record.entry and record.score is not None:  # it's rescaled if the notebook's points have changed
                 target["entered"] = replace(record.entry, new=record.score, points=record.max_score)
         target.update(score=max(0.0, score - penalty), max_score=sum(points.values()))
-        target.update(before_penalty=score, late_penalty=penalty)
+        # The page rounds to hundredths, and its subtraction still has to work out.
+        target.update(before_penalty=score, late_penalty=round(score, 2) - round(target["score"], 2))
         return nb, resources
 
     def _record(self, target: dict[str, str]) -> Grade | None:

@@ -31,11 +31,11 @@ def settle(course: Course) -> list[str]:
 
 
 def score_line(course: Course, assignment: str, student: str) -> str:
-    """Format the score of work that has just got its feedback, with the free days that explain its penalty."""
-    row = grading_state.rows(course, (assignment, student))[0]
-    if row["late"] and (shown := _shown_charges(course, assignment, student)):
-        row["late_charge"] = shown[0]
-    return score_of(row)
+    """Format the score of work that has just been graded, as its feedback page gives it."""
+    from autograder.nbgrader_ext.grades import of_student  # imports nbgrader, which takes seconds
+
+    grade = of_student(course.config, course.config.CourseDirectory.db_url, assignment, student)
+    return score_of(grade.notebook.row if grade else grading_state.rows(course, (assignment, student))[0])
 
 
 def _shown_charges(course: Course, assignment: str, student: str) -> list[LateCharge]:

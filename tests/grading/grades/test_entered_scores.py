@@ -148,7 +148,7 @@ def test_a_total_waits_for_a_missing_exam_score():
 
 def test_an_adjustment_keeps_the_late_penalty():
     assert "bob: 4 of 10 (adjusted by +3; " in faultlab("score", "counter", "--student", "bob", "--adjust", "+3")
-    faultlab("grade", "counter", "--again", "--student", "bob")
+    assert "bob ... 4 of 10 (adjusted by +3; " in faultlab("grade", "counter", "--again", "--student", "bob")
     assert column("score", "--assignment", "counter")["bob"] == "4.0"
     assert "bob: 5 of 10 (adjusted by +5; " in faultlab("score", "counter", "--student", "bob", "--adjust", "50")
     assert "bob: 2.5 of 10" in faultlab("score", "counter", "--student", "bob", "--clear")
@@ -162,6 +162,13 @@ def test_an_adjustment_keeps_the_late_penalty():
     ):
         assert faultlab("score", "--student", "bob", *arguments, ok=False).count("\n") == 1
     assert column("score", "--assignment", "counter")["bob"] == "2.5"
+
+
+def test_a_pages_rounded_penalty_and_score_add_up(tiny):
+    faultlab("score", "counter", "--student", "bob", "--adjust", "0.25")
+    faultlab("feedback", "counter")
+    penalty, total = re.search(r"&minus;([\d.]+).*?([\d.]+) of 10", tiny.page("bob"), re.DOTALL).groups()
+    assert float(penalty) + float(total) == pytest.approx(5.25)
 
 
 def test_missing_work_gets_a_zero_on_request_once_its_deadline_has_passed():
@@ -182,7 +189,9 @@ def test_an_import_is_all_or_nothing_and_can_be_repeated(tiny):
     sheet.write_text("student_id,score\nann,15\nbbo,12\n")
     assert "Line 3: Unknown student 'bbo'" in faultlab("score", "oral", "--from", "oral.csv", ok=False)
     sheet.write_text("student_id,Counter (417)\nann,5\n")
-    assert "named after another assignment" in faultlab("score", "oral", "--from", "oral.csv", ok=False)
+    assert "named after another assignment" in faultlab(
+        "score", "oral", "--from", "oral.csv", "--out-of", "10", ok=False
+    )
     assert not log.exists()
     sheet.write_text("student_id;name;score;reason\nann;Ann Alpha;15,5;Clear\nbob;Bob Beta;;\n", "utf-8-sig")
     assert "Saved: 1. Unchanged: 0. Blank, so skipped: 1." in faultlab("score", "oral", "--from", "oral.csv")
@@ -320,6 +329,7 @@ def test_an_archived_term_keeps_its_scores_and_the_new_one_starts_empty():
 def test_an_archived_total_is_stored_only_if_it_is_final(monkeypatch):
     faultlab("score", "oral", "--student", "bob", "20")
     faultlab("new-term", "fall")
+    assert "`faultlab archive fall score oral 0 --student ID`" in faultlab("archive", "fall", "progress")
     monkeypatch.setattr(final_grade, "round_half_up", lambda _points: 0.0)  # stands in for a new formula
     faultlab("archive", "fall", "export", "--total", "out.csv")
     with open("out.csv", encoding="utf-8") as file:
