@@ -67,7 +67,7 @@ class History:
             return ""
         counted, latest = self.submissions[self.counted], self.submissions[-1]
         text = N_("The earlier submission ({counted}) counts, because the latest one ({latest}) has no answers.")
-        if latest.has_answers == counted.has_answers:
+        if latest.has_answers is not False or counted.has_answers is False:
             text = N_(
                 "The earlier submission ({counted}) counts, because the latest one ({latest}) is too late to score "
                 "without an extension."

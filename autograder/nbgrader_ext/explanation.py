@@ -8,7 +8,7 @@ from nbgrader import api
 from autograder.grades import calendar, counting, enrollment, rubric_lines, status
 from autograder.grades.record import Grade
 from autograder.grades.syllabus import Syllabus
-from autograder.submissions import provenance
+from autograder.submissions import provenance, swapping
 from faultlab.i18n import _, number
 
 
@@ -22,7 +22,10 @@ def whose_work(gradebook: api.Gradebook, grade: Grade, grading: Path, rules: Syl
     """Name the student or the team, and then say who submitted the graded work, when, and by what deadline.
 
     Teammates with the same grade get the same page, so that an LMS can give the group one file."""
-    origin = provenance.read(grading / "autograded" / grade.student / grade.assignment) or provenance.Origin()
+    submitted, graded = (grading / step / grade.student / grade.assignment for step in ("submitted", "autograded"))
+    # Grading changes a copy's files, so once its time is corrected too, the graded copy no longer matches its marker.
+    is_current = grade.row["timestamp"] and swapping.time_of(submitted) == grade.row["timestamp"]
+    origin = provenance.read(submitted if is_current else graded) or provenance.Origin()
     members = enrollment.teammates(grading, grade.assignment, grade.student)
     names = ", ".join(name_of(gradebook, member) for member in members)
     sentences = [_("Team: {names}.", names=names) if len(members) > 1 else names]

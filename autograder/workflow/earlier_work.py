@@ -87,7 +87,8 @@ def choose(course: Course, assignment: str) -> dict[str, str]:
         rule = Rule(course.config, gradebook, {assignment: record.histories})
         for student, history in record.histories.items():
             history.counted = rule.choose(assignment, history)
-            while history.is_latest_passed_over and finder.examine(kept[student][history.counted]):
+            while history.is_latest_passed_over and history.submissions[history.counted].has_answers is None:
+                finder.examine(kept[student][history.counted])
                 history.submissions = list(map(finder.describe, kept[student]))
                 history.counted = rule.choose(assignment, history)
             if history.is_latest_passed_over:
@@ -152,12 +153,10 @@ class _Finder:
                 self.examine(version)
         return kept
 
-    def examine(self, version: _Kept) -> bool:
-        """Find out whether a version has answers. Returns False if that was already known."""
-        if version.fingerprint in self._has_answers:
-            return False
-        self._has_answers[version.fingerprint] = not self._is_blank(version.folder)
-        return True
+    def examine(self, version: _Kept) -> None:
+        """Find out whether a version has answers."""
+        if version.fingerprint not in self._has_answers:
+            self._has_answers[version.fingerprint] = not self._is_blank(version.folder)
 
     def describe(self, version: _Kept) -> Submission:
         has_answers = self._has_answers.get(version.fingerprint)

@@ -147,13 +147,22 @@ class Sorter:
         """Return the outermost label on a file's path, or "" if there's none."""
         return next(filter(None, map(self.label, file.parts)), "")
 
+    def _is_canvas_download(self, files: list[File]) -> bool:
+        """One name in Canvas's style isn't enough, because a student may call a file lab_3_2026_final.ipynb."""
+        matches = _lms_names({part for file in files for part in file.parts}, self._canvas_ids)
+        with_work = {part for file in files if self.answers(file) for part in file.parts} & matches.keys()
+        if len({matches[name]["name"] or matches[name]["anonymous"] for name in with_work}) > 1:
+            return True
+        known = {name for name, match in matches.items() if match["number"] and match["number"] in self._canvas_ids}
+        return all(known.intersection(file.parts) for file in files)
+
     def _has_several_students(self, name: str, files: list[File], parents: tuple[str, ...], has_all_work: bool) -> bool:
         """Whether a folder contains students' submissions, as opposed to being one submission."""
         if any(MOODLE.fullmatch(part) for file in files for part in file.parts):
             return True
         label = self.label(name)
         if self.knows(label):
-            return False
+            return self._is_canvas_download(files)
         notebooks = [file for file in files if self.answers(file)]
         if not notebooks:
             return not parents  # only the top folder is split, so that each entry gets its own error

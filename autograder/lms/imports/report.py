@@ -55,7 +55,7 @@ def report_outcomes(report: Report, review: Review, dry_run: bool) -> None:
         report.told += [f"{student}: {remark}" for remark in arrival.work.remarks]
     for student in review.chosen:
         if not review.team_of[student].from_lms or review.force:
-            text = N_("{team}: the submission from {student} counts for the whole team.")
+            text = N_("{team}: the team's latest submission is now the one from {student}.")
             report.told.append(_(text, team=review.team_of[student].name, student=student))
     report.left[:] = dict.fromkeys(report.left)  # a group's submission arrives once for each member
     if not imported:

@@ -14,6 +14,7 @@ from typing import NamedTuple
 
 from autograder.grades import calendar
 from autograder.grades.enrollment import Team
+from autograder.lms.imports import holds
 from autograder.lms.imports import timing as imports_timing
 from autograder.lms.imports.layouts import Parcel
 from autograder.lms.imports.notebooks import Work
@@ -325,11 +326,30 @@ class Review:
     def _retime(self, student: str, current: Current, time: str, digest: str) -> None:
         if time == current.time:
             return
-        may_change = not current.time or self._may_correct(student, current.time, time)
-        if self.timing.confirmed or (may_change and not self.is_stale(student, time, digest)):
+        is_correction = current.time or (self.is_vouched_for(student) and self._is_late(student, time))
+        may_change = not is_correction or self._may_correct(student, current.time or time, time)
+        is_accepted = self.timing.confirmed or (may_change and not self.is_stale(student, time, digest))
+        if is_accepted and not self.has_other_work_held(student, time):
             self.new_times[student] = time
         else:
             self.ignored_times[student] = time
+
+    def is_vouched_for(self, student: str) -> bool:
+        """Whether the student's current work has no time, but is known to be on time."""
+        current = self.current(student)
+        return not current.time and receipts.is_on_time(current.folder, self.schedule.deadline(student))
+
+    def _is_late(self, student: str, text: str) -> bool:
+        time, extended = timestamps.time_in(text), self.timing.of(student, self.assignment).due
+        is_excused = not self.schedule.has_penalty or (extended and time <= extended)
+        return not is_excused and self.schedule.days_late(student, time) > 0
+
+    def has_other_work_held(self, student: str, time: str) -> bool:
+        """If so, a listed time is that work's. A hold on the current work or on this very time doesn't count."""
+        held, arrival = self.saved._held.get(f"{student}/{self.assignment}"), self.arrivals.get(student)
+        if not held or held == holds.digest_of_time(time):
+            return False
+        return held != (arrival.digest if arrival else digest_of(self.current(student).folder))
 
     def _may_correct(self, student: str, old: str, new: str) -> bool:
         if self.timing.by_hand:

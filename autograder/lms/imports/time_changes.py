@@ -25,6 +25,10 @@ CHANGES_PENALTY = N_(
     "Nothing was imported, because these times would change late penalties. Check that it's the right file. To "
     "confirm a time, run `faultlab import --assignment {name} --times FILE --student ID`."
 )
+HAS_TIME = N_(
+    "The work of {student} has a submission time, so --on-time doesn't apply. To correct the time, run `faultlab "
+    "import --assignment {name} --times FILE --student {student}`."
+)
 
 
 class TimeChanges:
@@ -65,13 +69,19 @@ class TimeChanges:
     def check_corrections(self) -> None:
         """Reject a list of times that changes a known penalty. If it's the wrong file, its other rows are wrong too."""
         review, schedule = self._review, self._after
+        confirmed = review.timing.confirmed
+        if review.timing.rest_on_time and confirmed and not review.timing.dates and review.time_after(confirmed):
+            raise CourseError(_(HAS_TIME, name=review.assignment, student=confirmed))
         if review.force or not (review.timing.is_correction and schedule.has_penalty):
             return
         changes = []
         for student, new in sorted(review.new_times.items()):
             old = review.current(student).time
-            if old and self._cost(student, old, schedule) != self._cost(student, new, schedule):
-                old, new = (self._describe(student, time, schedule) for time in (old, new))
+            if not (old or review.is_vouched_for(student)):
+                continue
+            if (self._cost(student, old, schedule) if old else (0, 0)) != self._cost(student, new, schedule):
+                old = self._describe(student, old, schedule) if old else _("on time")
+                new = self._describe(student, new, schedule)
                 changes.append(_("{student}: submission time {old} → {new}.", student=student, old=old, new=new))
         if changes:
             raise CourseError("\n".join([*changes, _(CHANGES_PENALTY, name=review.assignment)]))
@@ -148,7 +158,12 @@ class TimeChanges:
         current = self._review.current(student)
         if not current.folder.is_dir():
             text = N_("{student}: ignored the time {time}. Import it together with their own submission.")
-        elif self._review.timing.is_correction or not current.time:
+        elif self._review.has_other_work_held(student, self._review.ignored_times[student]):
+            text = N_(
+                "{student}: ignored the time {time}, because their newer work is held. Import the download again "
+                "together with --times. If the time is for the earlier work, use --dismiss first."
+            )
+        elif self._review.timing.is_correction or not (current.time or self._review.is_vouched_for(student)):
             text = N_(
                 "{student}: ignored the time {time}, which belongs to another version of their work. To use it "
                 "anyway, import the work with --student and --times."

@@ -87,6 +87,16 @@ def test_a_blank_submission_replaces_nothing(school, send, teammate):
     assert school.labels() == {"ann": "better", "bob": "better"}
 
 
+@pytest.mark.parametrize("is_blank", [False, True])
+def test_teammates_get_the_same_choice_and_the_same_reason(school, is_blank):
+    plan(teams=True)
+    school.roster(CLASS)
+    upload(school, "ann", school.assignment() if is_blank else school.work("good"), 8)
+    assert "counts for" not in upload(school, "bob", school.work("late"), 11)
+    assert "has no answers" not in collect(school)
+    assert school.labels() == dict.fromkeys(["ann", "bob"], "late" if is_blank else "good")
+
+
 def test_late_work_replaces_a_blank_notebook_but_not_the_answers_before_it(school):
     plan()
     for student, notebook, day in [

@@ -84,6 +84,15 @@ def test_a_typo_doesnt_create_a_student(school):
     assert set(records.students(school.course())) == {"ann", "bob"}
 
 
+def test_a_download_that_is_named_like_a_student_isnt_their_work(school):
+    school.roster("id,name\nann,Ann Lee\nbob,Bob Ray\ns1,Cy Oh\n")
+    for files in (UPLOADS, {"raybob_6_911_x.ipynb": "new"}):
+        school("import", Path(school.download(files)).replace("s1.zip"))
+    assert school.labels() == {"ann": "ann's", "bob": "new"}
+    school("import", Path(school.download({"lab_3_2026_final.ipynb": "own"})).replace("s1.zip"))
+    assert school.labels()["s1"] == "own"
+
+
 def test_a_dry_run_of_scores_doesnt_register_the_assignment(school):
     school.roster("id\nann\n")
     Path("scores.csv").write_text("id,score\nann,7\n")

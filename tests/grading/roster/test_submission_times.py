@@ -74,7 +74,7 @@ def test_a_resubmission_is_held_until_it_comes_with_its_own_time(school):
     school("import", download(school, FIRST), *worksheet(FIRST))
     assert "no submission time" in school("import", download(school, SECOND), status=1)
     assert "another version" in school("import", "moodle.zip", *times("eve,2026-02-28 21:59"), status=1)
-    assert "hasn't changed" in school("import", download(school, FIRST), *worksheet(SECOND))
+    assert "newer work is held" in school("import", download(school, FIRST), *worksheet(SECOND))
     assert (school.labels()["eve"], late_days(school)["eve"]) == ("draft", 0)
     school("score", "counter", "--student", "ann", "5")
     assert "counter (the latest work couldn't be imported): eve" in school("progress")
@@ -143,6 +143,37 @@ def test_a_list_of_times_that_changes_a_penalty_is_rejected_until_each_change_is
     school("import", *september, "--student", "bob")
     assert late_days(school) == {"ann": 0, "bob": 0, "eve": 0}
     assert "(on time) → 2026-02-27" in school("import", *times("ann,2026-02-27 10:00"))
+
+
+def test_the_time_of_held_work_never_dates_the_earlier_work(school):
+    school.roster("id,name\nann,Ann Lee\n")
+    school("import", school.download({"leeann_LATE_5_901_x.ipynb": "first"}))
+    school("import", school.download({"leeann_LATE_5_902_x.ipynb": "second"}), status=1)
+    for confirmation in ((), ("--student", "ann")):
+        assert "their newer work is held" in school("import", *times("ann,2026-03-04 09:30"), *confirmation)
+        assert late_days(school) == {"ann": None}
+    school("import", "download.zip", "--times", "times.csv")
+    assert (school.labels(), late_days(school)) == ({"ann": "second"}, {"ann": 2})
+
+
+def test_on_time_work_becomes_late_only_when_confirmed_and_that_can_be_corrected(school):
+    school.roster("id,name\nann,Ann Lee\n", school.download({"leeann_5_901_x.ipynb": "a"}))
+    late = times("ann,2026-03-04 09:30")
+    assert "ann: submission time on time → 2026-03-04" in school("import", *late, status=1)
+    assert late_days(school) == {"ann": None}
+    school("import", *late, "--student", "ann")
+    assert late_days(school) == {"ann": 2}
+    said = school("import", "--assignment", "counter", "--student", "ann", "--on-time", status=1)
+    assert "--times FILE --student ann" in said
+    school("import", *times("ann,2026-03-01 09:30"), "--student", "ann")
+    school("import", "download.zip")
+    assert late_days(school) == {"ann": 0}
+
+
+def test_a_worksheet_with_a_late_resubmission_doesnt_make_on_time_work_late(school):
+    school.roster("name,email\nEve Lee,eve@x.org\n", download(school, FIRST[2:]), "--on-time")
+    assert "import a new download" in school("import", *worksheet(SECOND[2:]))
+    assert late_days(school) == {"eve": None} and "couldn't be imported" in school("progress")
 
 
 @pytest.mark.parametrize("text", ["05.12.25 23:59", "2999-03-04 09:30:00 UTC"])

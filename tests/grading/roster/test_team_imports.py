@@ -66,6 +66,17 @@ def test_canvas_marks_settle_the_order(school):
     assert counted(school) == [("final", 1)] * 2
 
 
+def test_the_feedback_names_the_author_after_a_time_is_added(school):
+    notebook = school.work("bob's")
+    notebook["cells"][3]["source"] += "\n# Grading restores this cell."
+    school.write(Path("leebob_LATE_6_902_x.ipynb"), notebook)
+    school("import", "leebob_LATE_6_902_x.ipynb")
+    school("grade", "counter", "--jobs", "1")
+    school("import", *times("bob,2026-03-03 10:00"))
+    school("feedback", "counter")
+    assert all("Submitted by: Bob Lee" in school.page(student) for student in ("ann", "bob"))
+
+
 def test_one_members_time_dates_a_groups_submission(school):
     rows = [Sent("ann", 1, -5, group="Red"), Sent("bob", 2, -5, group="Red")]
     school("import", download(school, rows), *worksheet(rows))
