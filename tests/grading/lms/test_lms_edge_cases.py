@@ -241,7 +241,7 @@ def test_anonymous_canvas_work_gets_its_names_back():
 
 def submit_at(day, data, *arguments):
     said = faultlab(
-        "import", folder({"counter.ipynb": data, "timestamp.txt": f"2026-03-0{day} 10:00"}, "ann"), *arguments
+        "import", folder({"counter.ipynb": data, "timestamp.txt": f"2026-03-0{day} 10:00 +0000"}, "ann"), *arguments
     )
     return said, int(placed()["ann/counter/timestamp.txt"][8:10])
 
