@@ -13,7 +13,7 @@ def test_fails():
     assert 1 == 2
 
 def test_nothing_was_loaded():
-    assert [name for name in sys.modules if "faultlab" in name] == ["faultlab_pytest"]
+    assert [name for name in sys.modules if "faultlab" in name] == ["faultlab_nbgrader", "faultlab_pytest"]
 """
 
 pytestmark = [pytest.mark.slow, pytest.mark.essential]
