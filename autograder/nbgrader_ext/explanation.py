@@ -82,7 +82,7 @@ def staff_changes(grade: api.Grade, comment: str, points: float) -> list[str]:
         old, new = number(expected, 2), number(score, 2)
         sentences.append(_("Staff changed this score from {old} to {new}.", old=old, new=new))
     if score and grade.needs_manual_grade:
-        sentences.append(_("Staff still have to confirm this score."))
+        sentences.append(_("This score still has to be confirmed."))
     if grade.extra_credit:
         sentences.append(_("Extra credit from staff: {points}.", points=number(grade.extra_credit, 2)))
     return sentences
