@@ -618,6 +618,7 @@ missing = {
 for module, names in missing.items():
     for name in names.split():
         vars(module).pop(name, None)  # some Linux builds lack the pidfd functions too
+os.process_cpu_count = os.cpu_count  # as `os` defines it where there's no sched_getaffinity
 
 def without_proc(function):
     def call(path=".", *args, **kwargs):

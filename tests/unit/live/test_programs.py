@@ -120,6 +120,7 @@ def channel(cache, monkeypatch) -> Iterator[Channel]:
     with Channel() as server:
         server.publish("tool", "1.0")
         monkeypatch.setenv("FAULTLAB_CONDA_MIRROR", server.url)
+        monkeypatch.setattr(type(ETCD), "pins", {})  # it has none of the real builds
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.resume.set()
