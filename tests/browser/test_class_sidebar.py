@@ -98,12 +98,13 @@ def test_the_tasks_agree_with_the_grade_and_the_link_opens_the_latest_page(cours
     for text in ("First page", "Second page"):
         release_feedback(*courses, text)
         if text == "First page":
-            page.evaluate("dispatchEvent(new Event('focus'))")
             expect(exercise.results.locator(".fx-score b")).to_have_text("100")
             photograph(page, "class-graded")
             for contradiction in ("–/", "Not started", "Write it"):
                 expect(exercise.results.locator(".fx-tasks")).not_to_contain_text(contradiction)
-        exercise.results.get_by_role("button", name="Read the feedback").click()
+        page.get_by_role("menuitem", name="Settings", exact=True).click()
+        page.keyboard.press("Escape")
+        exercise.results.get_by_role("button", name="Read the feedback").click(delay=200)
         expect(page.frame_locator(".jp-HTMLViewer iframe").get_by_text(text)).to_be_visible()
         page.locator(".lm-TabBar-tab.fx-exercise-tab").click()
         exercise.show("Results")

@@ -28,6 +28,7 @@ const ROOMY_PX = 1100;
 const REDRAW_MS = 120;
 // Editing reloads the results at most this often, which also keeps the grader warm.
 const REFRESH_MS = 60_000;
+const CLASS_POLL_MS = 30_000;
 
 export async function attach(panel) {
   const path = inCourse(panel.context.path);
@@ -92,7 +93,12 @@ class Exercise {
       addEventListener(event, refresh, { signal: listening.signal });
     }
     jupyter.app.shell.currentChanged?.connect((shell) => shell.currentWidget === panel && this.refresh(), panel);
-    panel.disposed.connect(() => listening.abort());
+    // In a class, grades and teammates' submissions arrive without any event here.
+    const poll = this.isClass && setInterval(() => document.hidden || refresh(), CLASS_POLL_MS);
+    panel.disposed.connect(() => {
+      listening.abort();
+      clearInterval(poll);
+    });
     const checkedIds = checkedPages(panel);
     panel.content.widgets.filter(({ model }) => checkedIds.includes(model.id)).forEach(markSeen);
     this.draw();

@@ -47,7 +47,8 @@ export class Focus {
     // Otherwise, focusing a control would add its cell to the selection.
     exercise.panel.node.addEventListener("focusin", ({ target, relatedTarget }) => {
       // Coming from outside the panel, the focus is only returning from another window or a dialog.
-      const hasMoved = exercise.panel.node.contains(relatedTarget);
+      // After a menu, JupyterLab also focuses the active cell in the middle of a click in the sidebar.
+      const hasMoved = exercise.panel.node.contains(relatedTarget) && !exercise.sidebar.node.matches(":active");
       if (hasMoved && target.closest(".jp-Cell:not(.fx-editor)")) exercise.sidebar.uncoverNotebook();
       if (target.closest(".fx-footer, .fl-workbench, .fl-oncall")) exercise.panel.content.deselectAll();
     });
