@@ -155,6 +155,8 @@ class Autosave {
     const { saveState } = this.context;
     this.#hasFailed = false;
     saveState.emit("started");
+    // The timer would find no edits once they're saved.
+    if (this.#timer && this.#updateDraft()) this.files.onEdit?.(this.context.path);
     try {
       await this.#sync(true);
     } catch (error) {
