@@ -1,6 +1,6 @@
 """An archived term's totals, stored in its `grading/totals.json` so that no later formula changes them.
 
-Each total is stored with the scores that it came from, and it stands until an appeal changes one of them.
+Each total is stored with its underlying scores, and it stands until an appeal changes one of them.
 """
 
 import json

@@ -188,7 +188,7 @@ class Rule:
         if not row["late"]:
             return 0.0
         is_zero = not self._syllabus.late and self._config.LateSubmissionPlugin.get("penalty_method") == "zero"
-        if is_zero or self._config.ExchangeCollect.get("before_duedate"):  # nbgrader's own ways to refuse late work
+        if is_zero or self._config.ExchangeCollect.get("before_duedate"):  # nbgrader's settings for rejecting late work
             return 100.0
         rows = [row]
         for other in self._syllabus._free_days_limits.keys() - {assignment}:

@@ -65,7 +65,7 @@ class Enrollment:
         return [*recorded, *self.roster(without=in_recorded_team)]
 
     def contributors(self, team: Team) -> list[str]:
-        """Return the members whose work counts for a team. A dropped one's does, unless nobody is left to get it."""
+        """Return the members whose work counts for a team. A dropped one's does, unless all have dropped."""
         dropped, dated = set(map(key, self.dropped)), set(map(key, self.dropped_at))
         if dropped.issuperset(map(key, team.members)):
             return []

@@ -63,7 +63,7 @@ def adjust(row: Row, entries: Entries) -> Row:
     room = sum(final_grade.room_in(part, wanted) for part in row["parts"])
     points = max(-room, min(room, wanted))
     raw_score = row["raw_score"] + points
-    # The penalty keeps its share of the score.
+    # The penalty stays the same fraction of the score.
     penalty = row["late_submission_penalty"] * raw_score / row["raw_score"] if row["raw_score"] else 0.0
     parts = [*row["parts"], status.Part(final_grade.ADJUSTMENT, points, points=0.0, waits=False)]
     scores = {"raw_score": raw_score, "late_submission_penalty": penalty, "score": max(0.0, raw_score - penalty)}

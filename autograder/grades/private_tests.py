@@ -29,7 +29,7 @@ class PrivateTests:
 
 
 def read(grading: Path, assignment: str) -> PrivateTests:
-    """Raises EnrollmentError if the file is damaged, since ignoring it would drop the tests."""
+    """Raises EnrollmentError if the file is corrupted, since ignoring it would drop the tests."""
     path = _path(grading, assignment)
     try:
         stored = json.loads(path.read_bytes())

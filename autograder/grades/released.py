@@ -24,7 +24,7 @@ class Page(NamedTuple):
     """The last feedback that was delivered."""
 
     marks: Marks = frozenset()
-    fingerprint: str = ""  # of the grade that it was rendered from
+    fingerprint: str = ""  # of the grade at the time of rendering
 
 
 def score_mark(cell: str, score: float | None, extra_credit: float | None) -> str:
@@ -43,7 +43,7 @@ def _digest(*values: str | float | None) -> str:
 
 
 def read_page(grading: Path, assignment: str, student: str) -> Page:
-    """If the file is missing or damaged, nothing counts as released."""
+    """If the file is missing or corrupted, nothing counts as released."""
     try:
         stored = json.loads(_path(grading, assignment, student).read_bytes())
         return Page(frozenset(stored["marks"]), stored["fingerprint"])

@@ -21,7 +21,7 @@ _PORT_MAX = 65535
 def parse(text: str) -> str:
     """Return the address as a browser would write its origin."""
     match = _ORIGIN.fullmatch(text.strip().lower().removesuffix("/"))
-    # Browsers keep the hub's secure cookies only over HTTPS, or for a name of their own computer.
+    # Browsers keep the hub's secure cookies only over HTTPS, or for a localhost name.
     is_secure = match and (match["scheme"] == "https" or match["host"].endswith(".localhost"))
     if not match or not is_secure or int(match["port"] or 0) > _PORT_MAX:
         message = N_("{url} can't be the hub's address. Use one like https://hub.example.edu, or {trial} for a trial.")

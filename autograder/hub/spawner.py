@@ -14,7 +14,7 @@ UNIT_PROPERTIES = {
     "CPUWeight": "100",
     # If the whole machine runs out of memory, the hub and the staff's grading survive.
     "OOMScoreAdjust": "500",
-    # Stops a log that grows without end before it fills everyone's home folders.
+    # Stops a runaway log before it fills everyone's home folders.
     "LimitFSIZE": "1G",
     # These would otherwise be on the disk that holds the submissions. Now they count toward the memory limit.
     "TemporaryFileSystem": " ".join(f"{folder}:mode=1777,size=1G" for folder in ("/tmp", "/var/tmp", "/dev/shm")),

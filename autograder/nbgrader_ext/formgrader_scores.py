@@ -52,7 +52,7 @@ class PenalizedAPI(NbGraderAPI):
             if grade and grade.is_excused:
                 row["score"] = _("excused")
             elif grade and grade.score is not None and grade.max_score:
-                # A row may be one of several notebooks, which gets its share of the score.
+                # A row may be one of several notebooks, which gets a proportional part of the score.
                 raw_score = _raw_score(grade)
                 share = float(row["score"]) / raw_score if raw_score else row["max_score"] / grade.max_score
                 row["score"] = round(grade.score * share, 2)

@@ -1,4 +1,4 @@
-"""When private checks and seeds run: only once nobody can submit without a penalty, since feedback reveals them.
+"""When private checks and seeds run: only once no one can submit without a penalty, since feedback reveals them.
 
 Without a due date, a shared exchange never gets to that point. On a private one they run at once, because no page
 reaches a student until the instructor sends it.

@@ -5,7 +5,7 @@ Only the gradebook has the extensions, manual scores, and comments that are in e
 1. After a change, the gradebook gets the next revision number, and then the spare copy gets the change. So the
    gradebook has the same revision as its spare copy, or the next one if a save was interrupted.
 2. Any other gradebook doesn't belong with the files in this folder. If it's empty, it's restored. Otherwise, someone
-   put it there on purpose, so it's refused and left as it is.
+   put it there on purpose, so it's rejected and left as it is.
 
 The spare copy is always a SQLite file. Databases other than SQLite and PostgreSQL don't get one.
 """
@@ -64,7 +64,7 @@ class Spare:
         self._is_supported = self._is_postgres or (url.startswith("sqlite:///") and "?" not in url)
 
     def check(self) -> None:
-        """Apply rule 2. Raises EnrollmentError if the gradebook is refused or unreadable."""
+        """Apply rule 2. Raises EnrollmentError if the gradebook is rejected or unreadable."""
         if self._lead() in (0, 1):
             return
         from autograder.nbgrader_ext import copying  # imports nbgrader, which takes seconds

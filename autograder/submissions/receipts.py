@@ -23,7 +23,7 @@ class Receipt(NamedTuple):
 
 
 def read(folder: Path) -> Receipt | None:
-    """A damaged receipt proves nothing, so it counts as missing."""
+    """A corrupted receipt proves nothing, so it counts as missing."""
     try:
         saved = json.loads((folder / FILE).read_bytes())
         imported = datetime.datetime.strptime(saved["imported"], "%Y-%m-%d %H:%M:%S UTC")

@@ -187,7 +187,7 @@ class _Finder:
         return kept
 
     def _staff_folders(self, student: str) -> list[tuple[str, Path]]:
-        """Return the team's replaced work, in the order that it was replaced, and then the teammates' current work."""
+        """Return the team's replaced work, in order of replacement, and then the teammates' current work."""
         members, pattern = self.members(student), f"{self._assignment}-[0-9][0-9][0-9][0-9]-*"
         shelves = {member: swapping.shelf_of(self._folder(member)) for member in members}
         folders = [(member, folder) for member, shelf in shelves.items() for folder in shelf.glob(pattern)]
@@ -212,7 +212,7 @@ class _Finder:
         return kept[-1]
 
     def _is_blank(self, folder: Path) -> bool:
-        """Staff have to look at a submission whose notebook is misplaced or damaged, so that isn't blank."""
+        """Staff have to look at a submission whose notebook is misplaced or corrupted, so that isn't blank."""
         course, notebooks = self._course, files.notebooks(folder)
         if all(files.is_notebook(path) and files.is_gap(path) for path in files.entries(folder)):
             return True  # there are no files at all

@@ -27,7 +27,7 @@ class Notice:
     """What one student may know about one assignment."""
 
     members: list[str]
-    latest: Submission | None  # None if nobody has submitted
+    latest: Submission | None  # None if no one has submitted
     counted: Submission | None  # None until the latest one is collected
 
     @property

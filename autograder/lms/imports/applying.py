@@ -59,7 +59,7 @@ def _add_holds(plan: Planner) -> None:
         for student, time in review.missing_work().items():
             if (key := f"{student}/{review.assignment}") not in plan.saved._held:
                 holds.add(plan.saved, key, holds.digest_of_time(time))
-    for key, digest in plan.refusals.items():
+    for key, digest in plan.rejected.items():
         holds.add(plan.saved, key, digest)
 
 

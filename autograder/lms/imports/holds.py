@@ -57,7 +57,7 @@ class Parcels:
             self._assignments[_folder_of(parcel)].update(work.assignment for work in works)
 
     def assignment_of(self, parcel: Parcel, default: str) -> str:
-        """Return the assignment that a refused parcel's files or its neighbors point to, or else `default`."""
+        """Return the assignment that a rejected parcel's files or its neighbors point to, or else `default`."""
         names = self._membership.course.assignments()
         paths = " ".join([parcel.where, *(file.name for file in parcel.files)]).casefold()
         in_paths = Counter(name for name in names if name.casefold() in paths)
@@ -71,7 +71,7 @@ class Parcels:
         """Return the students whose work a parcel is, or [] if that's unclear."""
         people = self._membership.people
         sender = parcel.sender
-        if sender is None and not parcel.from_lms:  # such as ann.pdf, or a damaged ann.zip
+        if sender is None and not parcel.from_lms:  # such as ann.pdf, or a corrupted ann.zip
             label = self._sorter.label(PurePath(parcel.where).stem)
             sender = Person(last_name=label) if label else None
         if sender is None:

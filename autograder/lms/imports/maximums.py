@@ -9,7 +9,7 @@ STATED = re.compile(
     rf"(?:/|\b(?:out of|из|max(?:imum)?|макс(?:имум)?|total pts|maxpoints)[.:]?) ?(?:up to )?({NUMBER})"
     rf"|({NUMBER}) ?(?:pts|points(?! grade <)|marks|балл)"
 )
-# In "Midterm (30%)", the percentage is probably the exam's share of the course grade, so it doesn't count.
+# In "Midterm (30%)", the percentage is probably the exam's weight in the course grade, so it doesn't count.
 PERCENT = re.compile(r"(?:\b100 ?|(?<!\d)(?<!\d ))(?:%|percent|процент)|percentage\]")
 # Moodle's gradebook export gives the item's name and the kind of value, but never the maximum.
 MOODLE_POINTS = re.compile(r"\((real|значение)\)$")

@@ -55,7 +55,7 @@ class Planner:
         self.timing = imports_timing.Timing()
         self.revealed: list[anonymous.Reveal] = []
         self.reviews: list[Review] = []
-        self.refusals: dict[str, str] = {}  # by "<student>/<assignment>": the digest of work that can't be imported
+        self.rejected: dict[str, str] = {}  # by "<student>/<assignment>": the digest of work that can't be imported
         self.time_changes: list[TimeChanges] = []
         self._enrolled = copy.deepcopy(self.people.known)
         self._teams_before = Enrollment.read(course.grading)
@@ -164,7 +164,7 @@ class Planner:
             for sender in senders:
                 is_attachment = parcel.sender is None and (sender, name) in plan  # ann.pdf beside ann.ipynb
                 if sender in self.people.known and not (is_attachment or key(sender) in self._left_out(name)):
-                    self.refusals[f"{sender}/{name}"] = holds.digest_of(parcel)
+                    self.rejected[f"{sender}/{name}"] = holds.digest_of(parcel)
                     if name == self.timing.assignment:
                         self.timing.dates.pop(sender, None)  # they describe this work, not the earlier version
 
@@ -287,7 +287,7 @@ class Planner:
             for parcel, _work in claims:
                 self.report.leave(parcel, _(text, student=student))
             rivals = [file for parcel, _work in claims for file in parcel.files]
-            self.refusals[f"{student}/{name}"] = holds.digest_of(Parcel("", None, rivals))
+            self.rejected[f"{student}/{name}"] = holds.digest_of(Parcel("", None, rivals))
         review.decide()
         regrouped: set[str] = set()
         for team in self._teams_before.recorded.get(assignment, []):

@@ -256,7 +256,7 @@ class Review:
         earlier = receipts.read(current.folder) or Receipt(self._now)
         is_same = not arrival.is_placed or is_same_work(arrival.work, current.folder, self.scratch)
         receipt = earlier if is_same else Receipt(self._now)
-        # A resubmission can't be on time if the work that it replaces wasn't.
+        # A resubmission can't be on time if the earlier work wasn't.
         earlier_time = timestamps.time_in(current.time) if current.time else None
         is_late = parcel.late or earlier.is_marked_late or self.schedule.lateness(arrival.student, earlier_time)
         is_vouched_for = (parcel.from_canvas or self.timing.rest_on_time) and not is_late

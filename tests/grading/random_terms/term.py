@@ -98,7 +98,7 @@ class Term:
             oracle.extension_days[name, student] = oracle.extension_days.get((name, student), 0) + 1
 
     def submit_badly(self, name: str, check) -> None:
-        """Have a student submit. The first import has damaged or mismatched files, and `check` runs after it."""
+        """Have a student submit. The first import has corrupted or mismatched files, and `check` runs after it."""
         student = self.rng.choice(self.oracle.students)
         _name, old_archive, old_tables = [download for download in self._downloads if download[0] == name][-1]
         self._write_work(name, student)

@@ -113,7 +113,7 @@ def cell(rows, student, column):
 
 
 def check_only_right_grades_leave(term):
-    """Whatever is ungraded, damaged, or mismatched, an exported grade is the one that the rules give in the end."""
+    """Whatever is ungraded, corrupted, or mismatched, an exported grade is the one that the rules give in the end."""
     rows = exported("--total")
     for student in term.oracle.students:
         for name, grade in term.oracle.grades(student).items():

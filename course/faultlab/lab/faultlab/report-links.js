@@ -1,7 +1,7 @@
 // Makes links work when JupyterLab's HTML viewer shows a feedback page or a class overview.
 //
-// The viewer sends every link, even `#task`, to the server from inside a sandboxed frame. A hub refuses to be framed,
-// and any server refuses a request that it can't trace to JupyterLab. So a link within the page stays in the frame, and
+// The viewer sends every link, even `#task`, to the server from inside a sandboxed frame. A hub forbids framing,
+// and any server rejects a request that it can't trace to JupyterLab. So a link within the page stays in the frame, and
 // any other opens a browser tab. The frame still runs no scripts and has no origin.
 
 const REPORT = /(^|\/)(feedback|overview)\/.+\.html$/;
