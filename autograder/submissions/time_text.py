@@ -107,5 +107,4 @@ def read_file(path: Path) -> str:
         data = path.read_bytes()
     except OSError:
         return ""
-    # Every command reads the stored times, so don't load the detector for those. UTF-16 has zero bytes.
-    return (data.decode() if data.isascii() and b"\0" not in data else decode(data)).strip()
+    return decode(data).strip()
