@@ -24,6 +24,7 @@ from faultlab.workspace.untouched import site_cell_id
 from web import outline, sidebar, tools
 from web.chapters import is_figure
 from web.exercises import adapt_exercise
+from web.reference import with_reference_links
 from web.tools import BUILD, HERE, write_json
 
 APPS = ("notebooks", "lab", "tree", "edit", "consoles")
@@ -70,7 +71,8 @@ def adapt_chapter(notebook: dict[str, Any], name: str, language: str) -> dict[st
             # If matplotlib can't be downloaded, Run All should still reach the rest of the chapter.
             cells.append(cell | {"metadata": cell["metadata"] | {"tags": [*tags, "raises-exception"]}})
         elif "installed-only" not in tags:
-            cells.append(_rewritten(cell, "addresses", with_site_links("".join(cell["source"]))))
+            source = with_reference_links(with_site_links("".join(cell["source"])))
+            cells.append(_rewritten(cell, "addresses", source))
         elif exercises:
             with speaking(language):
                 label = _("Open the exercise")

@@ -36,6 +36,7 @@ from faultlab.widgets.kit.panel import WIDGETS
 from web import front, outline, predictions, search, tools
 from web.chapters import Cell, Chapter, Output, read, run_all
 from web.layout import PAGE_FILES, TAG, render, standalone_pages, templates
+from web.reference import with_reference_links
 from web.terms import Marker, as_entries
 from web.words import words
 
@@ -178,7 +179,7 @@ def needed_cells(chapter: Chapter) -> dict[int, list[int]]:
 
 def render_markdown(source: str) -> str:
     """Render Markdown as JupyterLab does, but link to pages instead of notebooks and leave Cyrillic unescaped."""
-    source = NOTEBOOK_TEXT.sub(r"\1", with_site_links(source))
+    source = NOTEBOOK_TEXT.sub(r"\1", with_reference_links(with_site_links(source)))
     html = make_focusable(LINK.sub(r'href="\1.html\2"', markdown2html_mistune(source)))
     html = ANCHOR.sub(lambda match: f'{match[1]}{escape(unquote(match[2]))}"', html)
     return CHARACTER_REFERENCE.sub(lambda match: chr(int(match[1])), html)

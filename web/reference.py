@@ -23,6 +23,7 @@ CODE_OR_LINK = re.compile(
     r"^```.*?^```|`[^`\n]*`|\[(?P<text>[^\]]+)\]\((?!https?://)(?P<path>[^)#\s]+)(?P<fragment>#[^)\s]*)?\)",
     re.DOTALL | re.MULTILINE,
 )
+CHAPTER_LINK = re.compile(r"(?<=\]\()\.\./\.\./(?P<path>docs/[^)#\s]+)")
 TRANSLATION_LINK = re.compile(r"^\[Русский\]\(.*\)\n", re.MULTILINE)
 
 
@@ -44,6 +45,18 @@ def build(target: Path) -> None:
             raise tools.SiteError(f"The API reference didn't build:\n{warnings}")
         shutil.rmtree(target, ignore_errors=True)
         shutil.copytree(work / "html", target)
+
+
+def with_reference_links(source: str) -> str:
+    """Return a chapter's Markdown with its links to the docs pointed at the site's copy, which is in English."""
+
+    def rewrite_link(match: re.Match[str]) -> str:
+        file = ROOT / match["path"].replace(".ru.md", ".md")
+        if file.parent != SOURCES and file not in GUIDES:
+            raise tools.SiteError(f"A chapter links to {match['path']}, so add it to GUIDES in web/reference.py.")
+        return f"../reference/{file.stem}.html"
+
+    return CHAPTER_LINK.sub(rewrite_link, source)
 
 
 def with_site_links(page: Path, repository: str) -> str:

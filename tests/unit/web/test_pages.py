@@ -20,7 +20,7 @@ from bs4 import BeautifulSoup
 from faultlab.authoring import badge
 from faultlab.authoring.badge import launch_url, site_url
 from faultlab.authoring.build import LANGUAGES, ROOT
-from web import lite, outline, pages
+from web import lite, outline, pages, reference
 from web.chapters import Cell, Chapter, StaticOutput, defined_and_used, read
 
 LINK = re.compile(r'<(?:a|img|link|script)\b[^>]*? (?:href|src)="([^"]+)"')
@@ -54,7 +54,8 @@ def nowhere(site, assets, path, link):
         return not (ROOT / address.removeprefix(outline.NOTEBOOK_URL)).exists()
     target = path if not address else (assets / path).parent.joinpath(address).resolve().relative_to(assets).as_posix()
     if target.startswith("reference/"):
-        return not (ROOT / "docs" / target).with_suffix(".md").exists()
+        sources = (*reference.SOURCES.iterdir(), *reference.GUIDES)
+        return target not in {f"reference/{source.stem}.html" for source in sources}
     if target not in site:
         return not (assets / target).exists()
     return bool(anchor) and unquote(anchor) not in anchors(site[target])

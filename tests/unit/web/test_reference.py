@@ -12,7 +12,7 @@ from bs4 import BeautifulSoup
 from autograder import cli
 from tests import api_reference
 from web import __main__ as site
-from web import reference
+from web import lite, reference
 from web.tools import SiteError
 
 RST_BLOCK = re.compile(r"^\.\. code-block:: (python|text)\n(?:   :class: output\n)?\n((?:(?:   .*)?\n)+)", re.MULTILINE)
@@ -165,6 +165,26 @@ def test_links_lead_to_the_reference_or_else_to_the_repository():
     )
     assert "options of `serve` (`docs/commands.md` in the repository)" in reference.with_site_links(page, "")
     assert "[Nodes](nodes.rst)" in reference.with_site_links(api_reference.SOURCES / "index.md", "")
+
+
+@pytest.mark.parametrize(
+    ("path", "address"),
+    [
+        ("reference/guide.md", "guide.html"),
+        ("reference/panels.rst#faultlab.widgets.failover_panel", "panels.html#faultlab.widgets.failover_panel"),
+        ("real-cluster.ru.md", "real-cluster.html"),
+    ],
+)
+def test_on_the_site_a_chapter_links_to_the_reference_instead_of_the_docs(path, address):
+    link = f"[Tool](../../docs/{path})"
+    assert f'href="../reference/{address}"' in site.pages.render_markdown(link)
+    notebook = {"cells": [{"cell_type": "markdown", "id": "a", "metadata": {}, "source": link}]}
+    assert lite.adapt_chapter(notebook, "index", "en")["cells"][0]["source"] == f"[Tool](../reference/{address})"
+
+
+def test_a_chapter_cannot_link_to_a_page_that_the_site_lacks():
+    with pytest.raises(SiteError, match=r"docs/grading\.md"):
+        reference.with_reference_links("[Grading](../../docs/grading.md)")
 
 
 def test_the_install_instructions_link_to_the_repository_once_it_is_published():

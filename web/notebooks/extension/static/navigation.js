@@ -7,7 +7,7 @@ import { download } from "../../faultlab/saving/document.js";
 import { element, pageLanguage, settings, words } from "./settings.js";
 import { offerStartOver } from "./reset.js";
 
-const PAGE_LINK = /^\.\.\/(en|ru)\/[\w.-]+\.html(#|$)/;
+const PAGE_LINK = /^\.\.\/(en|ru|reference)\/[\w.-]+\.html(#|$)/;
 const LANGUAGE_NAMES = { en: "English", ru: "Русский" };
 
 // JupyterLab would look for a page among the notebook's files. A link that it leaves alone is relative to the app.
