@@ -45,6 +45,8 @@ def tidy_signature(_app: Sphinx, *arguments: Any) -> tuple[str | None, str | Non
     if signature:
         signature = re.sub(r"<factory>|<object object>", "...", signature)
         signature = signature.replace("Callable[[...], ", "Callable[..., ")
+        # The bulkhead simulator has a `Scenario` too, so `Trial.world` must say which one it takes.
+        signature = signature.replace("scenario: Scenario | None", "scenario: ~faultlab.sim.Scenario | None")
         # A list of faults has a recursive type, which autodoc unrolls.
         signature = re.sub(r"Iterable\[\S*Fault \| .*?Schedule\]+", "Iterable[Fault | list[Fault]]", signature)
     return signature, returns

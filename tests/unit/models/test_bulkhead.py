@@ -8,6 +8,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from faultlab.errors import BulkheadFullError
+from faultlab.i18n import speaking
 from faultlab.models.bulkhead import (
     SERVED,
     TIMED_OUT,
@@ -150,6 +151,36 @@ def test_a_design_is_read_from_plain_data():
 def test_what_is_wrong_with_a_design_is_named(data, named):
     with pytest.raises(ValueError, match=named):
         Design.from_data(data)
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+@pytest.mark.parametrize(
+    ("changes", "named"),
+    [
+        ({"classes": [RequestClass("x", -1)]}, "RequestClass('x').rate_per_s"),
+        ({"classes": [RequestClass("x", float("nan"))]}, "RequestClass('x').rate_per_s"),
+        ({"classes": [RequestClass("x", 1, wait_s="50 ms")]}, "RequestClass('x').wait_s"),
+        ({"classes": [RequestClass("x", 1, hangs=(10, 20))]}, "RequestClass('x').hangs"),
+        ({"classes": [RequestClass("x", 1, surges=[(20, 10, 2)])]}, "RequestClass('x').surges"),
+        ({"classes": [RequestClass("x", 1), RequestClass("x", 2)]}, "Scenario.classes"),
+        ({"classes": RequestClass("x", 1)}, "Scenario.classes"),
+        ({"classes": [RequestClass("x", 1, surges=[(0, 1, float("inf"))])]}, "2_000_000"),
+        ({"duration_s": 1e7}, "2_000_000"),
+        ({"duration_s": 0}, "Scenario.duration_s"),
+        ({"machine": Machine(cores=0)}, "Machine.cores"),
+        ({"pools": [PoolSpec("p", 2.5)]}, "PoolSpec('p').threads"),
+        ({"pools": [POOL]}, "Design.pools[0]"),
+        ({"routes": {"x": "q"}}, "'q'"),
+    ],
+)
+def test_invalid_input_gets_one_line_that_names_it(changes, named, language):
+    values = {"pools": [PoolSpec("p", 1)], "routes": {"x": "p"}, "classes": [RequestClass("x", 1)]} | changes
+    design = Design(values.pop("pools"), values.pop("routes"))
+    with speaking(language), pytest.raises(ValueError) as raised:
+        simulate(design, Scenario(**values))
+    message = str(raised.value)
+    assert named in message and "\n" not in message
+    assert any("а" <= letter <= "я" for letter in message) == (language == "ru")
 
 
 def test_a_class_without_a_route_is_refused():

@@ -106,7 +106,7 @@ def test_a_learners_design_stands_in_for_the_three_pools():
     ("design", "says"),
     [
         ({}, "'pools' and 'routes'"),
-        ({"pools": [{"name": "a", "threads": 0}], "routes": {}}, "pool 'a': threads is 0"),
+        ({"pools": [{"name": "a", "threads": 0}], "routes": {}}, "PoolSpec('a').threads is 0"),
         ({"pools": [{"name": "a", "threads": 3}], "routes": {"api": "a"}}, "no route for"),
         (7, "the design must be a dict"),
     ],

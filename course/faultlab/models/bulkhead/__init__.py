@@ -48,9 +48,14 @@ from faultlab.models.bulkhead.records import RequestClass as RequestClass
 from faultlab.models.bulkhead.records import Result as Result
 from faultlab.models.bulkhead.records import Scenario as Scenario
 from faultlab.models.bulkhead.simulation import Simulation, require_fit
+from faultlab.models.bulkhead.validation import require_type
 from faultlab.models.poisson import arrival_times
 from faultlab.sim import stream
 from faultlab.sim.error_text import error_text
+
+__all__ = ["Design", "Machine", "PoolSpec", "RequestClass", "Scenario", "simulate"]
+
+REQUESTS_MAX = 2_000_000  # A run keeps every request in memory.
 
 
 class Bulkhead:
@@ -133,21 +138,40 @@ def _arrival_times_of(kind: RequestClass, duration_s: float, rng: random.Random)
     """Yield the arrival times of a Poisson process whose rate changes during surges.
 
     The process is memoryless, so a gap that crosses a rate change can be discarded and redrawn at the new rate."""
+    for from_s, until_s, rate_per_s in _rates_of(kind, duration_s):
+        yield from arrival_times(rng, rate_per_s, until_s, from_s)
+
+
+def _rates_of(kind: RequestClass, duration_s: float) -> Iterator[tuple[float, float, float]]:
+    """Yield (from_s, until_s, rate_per_s) for each period in which the arrival rate is constant."""
     edges_s = {edge_s for start_s, end_s, _factor in kind.surges for edge_s in (start_s, end_s)}
     rate_changes_s = sorted(edge_s for edge_s in edges_s if 0 < edge_s < duration_s)
     for from_s, until_s in pairwise([0.0, *rate_changes_s, duration_s]):
         factors = [factor for start_s, end_s, factor in kind.surges if start_s <= from_s < end_s]
-        yield from arrival_times(rng, kind.rate_per_s * max(factors, default=1.0), until_s, from_s)
+        yield from_s, until_s, kind.rate_per_s * max(factors, default=1.0)
 
 
 def simulate(design: Design, scenario: Scenario, seed: int = 0, arrivals: Iterable[Arrival] | None = None) -> Result:
     """Run `design` through `scenario`. A given seed produces the same requests for every design.
 
     Arrivals stop at `duration_s`, and in-flight requests then run to completion. To compare designs faster, generate
-    `arrivals` once with `arrivals_of`. Raises ValueError if a class has no route or the design overcommits the machine.
+    `arrivals` once with `arrivals_of`. Raises ValueError if an input is invalid or the design overcommits the machine.
     """
+    require_type("design", design, Design)
+    require_type("scenario", scenario, Scenario)
+    design.validate()
+    scenario.validate()
     require_fit(design, scenario.machine)
+    if arrivals is None:
+        _require_manageable(scenario)
     return Simulation(design, scenario).run(arrivals_of(scenario, seed) if arrivals is None else arrivals)
+
+
+def _require_manageable(scenario: Scenario) -> None:
+    periods = (period for kind in scenario.classes for period in _rates_of(kind, scenario.duration_s))
+    if not sum((until_s - from_s) * rate_per_s for from_s, until_s, rate_per_s in periods) <= REQUESTS_MAX:
+        message = error_text("the scenario has over {limit} requests; reduce duration_s", limit=f"{REQUESTS_MAX:_}")
+        raise ValueError(message)
 
 
 def erlang_b(servers: int, load: float) -> float:

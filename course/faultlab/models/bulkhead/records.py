@@ -4,13 +4,38 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields
-from math import ceil
+from math import ceil, inf
 from typing import Any
 
+from faultlab.models.bulkhead.validation import (
+    Range,
+    invalid,
+    require_named,
+    require_numbers,
+    require_periods,
+    require_type,
+)
 from faultlab.sim.error_text import error_text
 
 SERVED, REJECTED, TIMED_OUT, LOST = "served", "rejected", "timed out", "lost"
 OUTCOMES = (SERVED, REJECTED, TIMED_OUT, LOST)
+
+POOL_RANGES = {
+    "threads": Range(1, 1e6, is_integer=True),
+    "queue": Range(0, inf, is_integer=True),
+    "connections": Range(0, inf, is_integer=True, is_optional=True),
+    "cpu_share": Range(1e-6, inf, is_optional=True),  # `require_fit` limits the total.
+    "memory_mb": Range(1, inf, is_optional=True),
+}
+MACHINE_RANGES = {
+    "cores": Range(0.001, inf),
+    "memory_mb": Range(1, inf),
+    "connections": Range(0, inf, is_integer=True),
+    "restart_s": Range(0, inf),
+}
+CLASS_RANGES = dict.fromkeys(("rate_per_s", "cpu_s", "wait_s", "memory_mb"), Range(0, 1e9)) | {
+    "timeout_s": Range(0, inf)
+}
 
 
 @dataclass(frozen=True)
@@ -40,10 +65,17 @@ class Design:
         if not isinstance(data["pools"], (list, tuple)) or not isinstance(data["routes"], Mapping):
             raise ValueError(error_text("'pools' must be a list of dicts, and 'routes' must be a dict"))
         design = cls(tuple(_parse_pool(entry) for entry in data["pools"]), dict(data["routes"]))
-        names = [pool.name for pool in design.pools]
-        if len(set(names)) < len(names):
-            raise ValueError(error_text("two pools have the same name; give each pool a unique name"))
-        for route, pool in design.routes.items():
+        design.validate()
+        return design
+
+    def validate(self) -> None:
+        require_named("Design.pools", self.pools, PoolSpec)
+        for spec in self.pools:
+            require_numbers(f"PoolSpec({spec.name!r})", spec, POOL_RANGES)
+        if not isinstance(self.routes, Mapping):
+            raise invalid("Design.routes", self.routes, "dict")
+        names = [pool.name for pool in self.pools]
+        for route, pool in self.routes.items():
             if pool not in names:
                 message = error_text(
                     "route {route} points to unknown pool {pool}; add that pool or change the route",
@@ -51,7 +83,6 @@ class Design:
                     pool=repr(pool),
                 )
                 raise ValueError(message)
-        return design
 
     def pool_of(self, request_class: str) -> PoolSpec:
         """Return the pool that serves `request_class`. Raises ValueError if it has no route."""
@@ -62,16 +93,6 @@ class Design:
         raise ValueError(error_text("no route for {name}; add one to 'routes'", name=repr(request_class)))
 
 
-# The constraints on each numeric field of `PoolSpec`: (minimum, must be an integer, optional).
-LIMITS = {
-    "threads": (1, True, False),
-    "queue": (0, True, True),
-    "connections": (0, True, True),
-    "cpu_share": (0.001, False, True),
-    "memory_mb": (1, False, True),
-}
-
-
 def _parse_pool(entry: Any) -> PoolSpec:
     if not isinstance(entry, Mapping) or not isinstance(entry.get("name"), str):
         raise ValueError(error_text("each pool must be a dict with a 'name'"))
@@ -79,16 +100,8 @@ def _parse_pool(entry: Any) -> PoolSpec:
     unknown = set(entry) - {spec_field.name for spec_field in fields(PoolSpec)}
     if unknown:
         raise ValueError(error_text("pool {name}: unknown key {key}", name=repr(name), key=repr(min(unknown))))
-    for key, (minimum, integer_only, optional) in LIMITS.items():
-        value: Any = entry.get(key)
-        if value is None and optional:
-            continue
-        types = int if integer_only else (int, float)
-        is_number = isinstance(value, types) and not isinstance(value, bool)
-        if not (is_number and value >= minimum):  # Unlike `<`, this also rejects NaN.
-            expected = "a whole number" if integer_only else "a number"
-            raise ValueError(f"pool {name!r}: {key} is {value!r}; it must be {expected} >= {minimum}")
-    return PoolSpec(**{key: value for key, value in entry.items() if value is not None})
+    limits = {key: value for key, value in entry.items() if value is not None and key != "threads"}
+    return PoolSpec(threads=entry.get("threads", 0), **limits)
 
 
 @dataclass(frozen=True)
@@ -119,6 +132,15 @@ class RequestClass:
     slowdowns: tuple[tuple[float, float, float], ...] = ()  # Each slow period, as (from_s, to_s, query multiplier).
     leaks: bool = False  # Whether a request's memory stays allocated after it ends.
 
+    def validate(self) -> None:
+        path = f"RequestClass({self.name!r})"
+        require_numbers(path, self, CLASS_RANGES)
+        require_periods(f"{path}.hangs", self.hangs, ("from_s", "to_s"))
+        require_periods(f"{path}.surges", self.surges, ("from_s", "to_s", "factor"))
+        require_periods(f"{path}.slowdowns", self.slowdowns, ("from_s", "to_s", "factor"))
+        require_type(f"{path}.fixed_wait", self.fixed_wait, bool)
+        require_type(f"{path}.leaks", self.leaks, bool)
+
 
 Arrival = tuple[float, RequestClass, float]  # (arrival time, class, query time)
 
@@ -128,6 +150,14 @@ class Scenario:
     classes: tuple[RequestClass, ...]
     duration_s: float = 60.0
     machine: Machine = field(default_factory=Machine)
+
+    def validate(self) -> None:
+        require_named("Scenario.classes", self.classes, RequestClass)
+        for kind in self.classes:
+            kind.validate()
+        require_numbers("Scenario", self, {"duration_s": Range(0.001, 1e9)})
+        require_type("Scenario.machine", self.machine, Machine)
+        require_numbers("Machine", self.machine, MACHINE_RANGES)
 
 
 @dataclass
