@@ -55,6 +55,10 @@ class WorkbenchPage:
         self.panel.locator("[data-met]").first.wait_for()
         return self.panel
 
+    def show_viewer(self, viewer):
+        self.page.evaluate(MOUNT, [str(viewer._esm), viewer.spec, ""])
+        return self.panel
+
     @property
     def answer(self):
         return self.page.evaluate("answer")

@@ -24,6 +24,7 @@ from traitlets.config import Config
 from faultlab.authoring.build import ROOT
 from faultlab.authoring.chapter_cells import defined_and_used, is_figure, is_setup
 from faultlab.widgets.kit.page import Recording, record
+from faultlab.widgets.workbench.viewer import Viewer
 
 SLOW_CPU_S = 1.0  # CPU time at build time; Python in a browser takes three to four times as long
 WIDGET_MIME_TYPE = "application/vnd.jupyter.widget-view+json"
@@ -198,7 +199,8 @@ def _richest_output(data: Mapping[str, Any]) -> Output | None:
         from ipywidgets import widget_serialization
 
         find_widget = widget_serialization["from_json"]
-        return record(find_widget(f"IPY_MODEL_{data[WIDGET_MIME_TYPE]['model_id']}", None))
+        widget = find_widget(f"IPY_MODEL_{data[WIDGET_MIME_TYPE]['model_id']}", None)
+        return StaticOutput("text", widget.text) if isinstance(widget, Viewer) else record(widget)
     for kind, mime_type in (("html", "text/html"), ("svg", "image/svg+xml"), ("text", "text/plain")):
         if text := data.get(mime_type, "").rstrip():
             return StaticOutput(kind, text)

@@ -6,6 +6,8 @@ from itertools import product
 import pytest
 
 import faultlab
+from faultlab.backups import Dataset, review_backups
+from faultlab.backups.picture import viewer
 from faultlab.checks.designs import MODULES, design_of
 from tests import axe
 from tests.journeys import expect
@@ -85,6 +87,27 @@ def test_the_headline_names_the_worst_miss_and_the_longest_phase_stands_out(benc
     panel.get_by_role("combobox", name="Deletion").select_option(label="Restore a backup")
     expect(panel.get_by_role("status")).to_contain_text("1 of 2 Deletion: prior writes lost")
     expect(longest).to_have_attribute("title", "loading the backup 33 min 20 s")
+
+
+def test_a_review_of_backups_opens_on_a_miss_and_keeps_names_as_text(bench):
+    faultlab.use_language("ru")
+    nightly = {"kind": "full", "location": "other_region", "interval": "1 d", "retention": "30 d"}
+    name = "<img src=x> " + "long" * 50
+    safe = Dataset("safe", size_gb=1, rto="1 d", rpo="3 d", copies=[nightly | {"immutable": True}])
+    exposed = Dataset(name, size_gb=1200, rto="1 d", rpo="3 d", copies=[nightly])
+    review = review_backups([safe, exposed], backup_mb_s=150, restore_mb_s=90, overhead="45 min")
+    panel = bench.show_viewer(viewer(review._findings, review.advice))
+    expect(panel.locator("[aria-pressed=true]")).to_have_text([f"✗{name}", "✗Шифровальщик"])
+    panel.get_by_role("button", name="Отказ региона").click()
+    expect(panel.locator(".wb-zone[data-down]")).to_have_count(2)
+    expect(panel.locator(".wb-track > [data-kind=waiting]")).to_have_attribute("title", re.compile("3.ч 42.мин"))
+    for width in (360, 760):
+        bench.page.set_viewport_size({"width": width, "height": 900})
+        bench.page.evaluate(AFTER_RESIZE)
+        assert panel.evaluate(OVERFLOWING) == panel.evaluate(LABEL_PROBLEMS) == [], width
+    assert axe.violations(bench.page.main_frame, ".fl-workbench") == []
+    panel.get_by_role("button", name="safe").click()
+    expect(panel.get_by_role("status")).to_have_attribute("data-met", "true")
 
 
 def test_a_long_axis_is_in_years_and_a_dataset_goes_by_its_label(bench):

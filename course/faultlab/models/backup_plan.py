@@ -22,12 +22,14 @@ Operations:
    normal operation gets muted.
 8. The team learns that a backup is corrupt by loading it. Meanwhile, the next one is retrieved from its archive.
 
-The rates, the durations, and rules 6 and 7 are order-of-magnitude assumptions. Prices come from `prices.py`.
+The bank's rates and durations, and rules 6 and 7, are order-of-magnitude assumptions. Its prices come from `prices.py`.
+`faultlab.backups` uses none of them: it calls `fail_over` and `best_restore` with a user's own `Rates`.
 """
 
 import math
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 
 from faultlab.models import prices
 from faultlab.models.prices import STANDARD, StorageClass
@@ -54,7 +56,24 @@ REPAIR_H = 4.0
 
 _Step = tuple[str, float]  # A recovery step's name and duration in hours.
 _WAITS = ("wait for the archive", "wait for the archived log")
-_LOADS = ("load", "open the copy")
+_LOADS = ("load", "open the copy", "apply the chain")
+Rank = Callable[["Outcome"], tuple[float, ...]]  # Orders recoveries, best first.
+LogFinder = Callable[[float], Iterable["Copy"]]  # Returns the logs to try for a backup from so many hours ago.
+
+
+@dataclass(frozen=True)
+class Rates:
+    """How fast a dataset is backed up and restored."""
+
+    backup_gb_h: float
+    restore_gb_h: float
+    replay_gb_h: float
+    check_h: float  # The time to verify a restore.
+    lag_h: float  # The replication lag of an asynchronous standby.
+    ship_h: float | None = None  # The time to archive one log segment. By default, it's copied at the backup rate.
+
+
+BANK_RATES = Rates(COPY_GB_H, LOAD_GB_H, REPLAY_GB_H, check_h=CHECK_H, lag_h=LAG_H, ship_h=SHIP_H)
 
 
 @dataclass(frozen=True)
@@ -65,13 +84,14 @@ class Component:
     size_gb: float
     changed_gb_day: float
     log_gb_day: float
+    rates: Rates
     files: bool = False
 
 
-TRANSACTIONS = Component("transactions", 500, 25, 50)
-PROFILES = Component("profiles", 200, 20, 20)
-DOCUMENTS = Component("documents", 50_000, 100, 100, files=True)
-JOURNAL = Component("journal", 3_000, 100, 100)
+TRANSACTIONS = Component("transactions", 500, 25, 50, BANK_RATES)
+PROFILES = Component("profiles", 200, 20, 20, BANK_RATES)
+DOCUMENTS = Component("documents", 50_000, 100, 100, BANK_RATES, files=True)
+JOURNAL = Component("journal", 3_000, 100, 100, BANK_RATES)
 BANK = {component.name: component for component in (TRANSACTIONS, PROFILES, DOCUMENTS, JOURNAL)}
 
 
@@ -86,13 +106,20 @@ class Copy:
     store: StorageClass = STANDARD
     locked: bool = False  # Immutable, so ransomware can't delete it.
     synchronous: bool = False  # Applies only to a standby.
+    chain_d: float = 0.0  # The days of increments that a restore applies, if they aren't merged in place (rule 2).
+
+    def run_gb(self, component: Component) -> float:
+        """Return the size of one backup or log segment."""
+        if self.kind == FULL:
+            return component.size_gb
+        daily_gb = component.changed_gb_day if self.kind == CHANGES else component.log_gb_day
+        return daily_gb * self.every_h / DAY_H
 
     def takes_h(self, component: Component) -> float:
         """Return how long one backup or log segment takes to complete."""
-        if self.kind == LOG:
-            return SHIP_H
-        size_gb = component.size_gb if self.kind == FULL else component.changed_gb_day * self.every_h / DAY_H
-        return size_gb / COPY_GB_H
+        if self.kind == LOG and component.rates.ship_h is not None:
+            return component.rates.ship_h
+        return self.run_gb(component) / component.rates.backup_gb_h
 
     def age_h(self, component: Component) -> float:
         """Return the worst-case age of the newest complete backup (rule 3)."""
@@ -108,6 +135,9 @@ class Disaster:
     unreadable: bool = False  # The best backup turns out to be corrupt.
     stopped_h: float = 0.0  # How long backups have been failing, unless an alert catches it sooner.
     _destroys_unarchived_log: bool = False  # The log segment that's still open is lost too. The exercise sets this.
+
+    def destroys(self, copy: Copy) -> bool:
+        return copy.place in self.lost or (self.intruder and not copy.locked)
 
 
 ZONE_LOST = Disaster("zone", (HERE,))
@@ -144,6 +174,7 @@ class Outcome:
     reason: str = ""  # Why recovery failed, from `REASONS`.
     remark: str = ""  # The operational lapse that made things worse, from `REMARKS`.
     corrupt: Copy | None = None  # The backup that the team tried first, and that didn't load.
+    log: Copy | None = field(default=None, compare=False)  # The log that was replayed.
 
 
 UNTOUCHED = Outcome(0.0, 0.0)
@@ -172,7 +203,7 @@ def suffer(
     standbys = [copy for copy in copies if copy.kind == STANDBY]
     surviving = [standby for standby in standbys if standby.place not in disaster.lost]
     if surviving and disaster.since_h == 0 and response != RESTORE:  # A standby is no use against corruption (rule 1).
-        return _fail_over(surviving, delays, is_tested)
+        return _planned_failover(component, surviving, delays, is_tested)
     if not is_tested:
         has_backup = any(copy.kind in (FULL, CHANGES) for copy in copies)
         return nothing("never restored" if has_backup else "no copy")
@@ -185,14 +216,13 @@ def suffer(
     if not alert_problem:  # Rule 7: a working alert limits how long backups can be failing.
         unnoticed_h = plan.alarm_h[component.name] - freshest_age_h(copies, component)
         disaster = replace(disaster, stopped_h=min(disaster.stopped_h, unnoticed_h + REPAIR_H))
-    outcome = _best_restore(_restore_options(component, copies, disaster, delays), disaster, needs_h)
+    outcome = best_restore(component, copies, disaster, delays, rank=partial(_closeness, needs_h))
     if disaster.stopped_h and not outcome.reason:
         return replace(outcome, remark=alert_problem)
     return outcome
 
 
-def _fail_over(standbys: list[Copy], delays: list[_Step], is_tested: bool) -> Outcome:
-    standby = max(standbys, key=lambda copy: copy.synchronous)
+def _planned_failover(component: Component, standbys: list[Copy], delays: list[_Step], is_tested: bool) -> Outcome:
     slowdown = 1.0 if is_tested else UNPRACTISED
     steps = (
         ("notice", NOTICE_H),
@@ -201,19 +231,40 @@ def _fail_over(standbys: list[Copy], delays: list[_Step], is_tested: bool) -> Ou
         ("promote", PROMOTE_H * slowdown),
         ("clients follow", CLIENTS_H * slowdown),
     )
-    loss_h = 0.0 if standby.synchronous else LAG_H
-    remark = "" if is_tested else "not practised"
-    return Outcome(loss_h, _total_h(steps), way=SWITCH, copy=standby, steps=steps, remark=remark)
+    return replace(fail_over(component, standbys, steps), remark="" if is_tested else "not practised")
 
 
-def _best_restore(restores: Iterable[list[Outcome]], disaster: Disaster, targets_h: tuple[float, float]) -> Outcome:
-    """Pick the restore that comes closest to the (RTO, RPO) targets. `restores` has a list of options per backup."""
-    rto_h, rpo_h = targets_h
+def fail_over(component: Component, standbys: Iterable[Copy], steps: tuple[_Step, ...]) -> Outcome:
+    """Promote the standby that has the most data (rule 1)."""
+    standby = max(standbys, key=lambda copy: copy.synchronous)
+    loss_h = 0.0 if standby.synchronous else component.rates.lag_h
+    return Outcome(loss_h, _total_h(steps), way=SWITCH, copy=standby, steps=steps)
 
-    def rank(outcome: Outcome) -> tuple[float, float, float]:
-        miss = max(_miss_factor(outcome.downtime_h, rto_h), _miss_factor(outcome.loss_h, rpo_h))
-        return miss, outcome.loss_h, outcome.downtime_h
 
+def _closeness(needs_h: tuple[float, float], outcome: Outcome) -> tuple[float, float, float]:
+    rto_h, rpo_h = needs_h
+    miss = max(_miss_factor(outcome.downtime_h, rto_h), _miss_factor(outcome.loss_h, rpo_h))
+    return miss, outcome.loss_h, outcome.downtime_h
+
+
+def _every_log(logs: Sequence[Copy]) -> LogFinder:
+    return lambda reach_h: [log for log in logs if reach_h <= log.keep_d * DAY_H]
+
+
+def best_restore(
+    component: Component,
+    copies: Iterable[Copy],
+    disaster: Disaster,
+    delays: list[_Step],
+    *,
+    rank: Rank,
+    index_logs: Callable[[Sequence[Copy]], LogFinder] = _every_log,
+) -> Outcome:
+    """Return the best restore that starts with `delays`. `index_logs` can narrow down the logs that are tried."""
+    surviving = [copy for copy in copies if copy.place not in disaster.lost]
+    logs = [copy for copy in surviving if copy.kind == LOG and not disaster.destroys(copy)]
+    backups = [copy for copy in surviving if copy.kind not in (STANDBY, LOG)]
+    restores = _restore_options(component, backups, index_logs(logs), disaster, delays)
     ranked = sorted(restores, key=lambda options: min(map(rank, options)))
     options = [option for options in ranked for option in options]
     best = min(options, key=rank, default=nothing("no copy"))
@@ -250,12 +301,9 @@ def _total_h(steps: Iterable[_Step]) -> float:
 
 
 def _restore_options(
-    component: Component, copies: Iterable[Copy], disaster: Disaster, delays: list[_Step]
+    component: Component, backups: Iterable[Copy], find_logs: LogFinder, disaster: Disaster, delays: list[_Step]
 ) -> Iterator[list[Outcome]]:
     """Yield the options for restoring each surviving backup: with each log that reaches back to it, and with no log."""
-    surviving = [copy for copy in copies if copy.place not in disaster.lost]
-    logs = [copy for copy in surviving if copy.kind == LOG and (copy.locked or not disaster.intruder)]
-    backups = [copy for copy in surviving if copy.kind not in (STANDBY, LOG)]
     for backup in backups:
         if disaster.intruder and not backup.locked:
             yield [nothing("not locked")]
@@ -269,7 +317,7 @@ def _restore_options(
             if retention_needed_h > backup.keep_d * DAY_H:
                 yield [nothing("too short")]
                 continue
-            usable_logs = [log for log in logs if retention_needed_h <= log.keep_d * DAY_H]
+            usable_logs = find_logs(retention_needed_h)
             yield [_restore(component, backup, log, age_h, disaster, delays) for log in (*usable_logs, None)]
 
 
@@ -277,6 +325,7 @@ def _restore(
     component: Component, backup: Copy, log: Copy | None, age_h: float, disaster: Disaster, delays: list[_Step]
 ) -> Outcome:
     """Restore a backup taken `age_h` before the recovery target, and replay `log` if there is one."""
+    rates = component.rates
     loss_h = age_h
     if log is not None:
         # Loss counts back from the recovery target, `since_h` ago, so a more recent gap in the archive costs nothing.
@@ -292,11 +341,14 @@ def _restore(
     if component.files and not backup.store.wait_s:
         steps.append(("open the copy", OPEN_H))
     else:
-        steps.append(("load", component.size_gb / LOAD_GB_H))
-    if loss_h < age_h and component.log_gb_day:
-        steps.append(("replay the log", (age_h - loss_h) * component.log_gb_day / DAY_H / REPLAY_GB_H))
-    steps.append(("check", CHECK_H))
-    return Outcome(loss_h, _total_h(steps), way=RESTORE, copy=backup, steps=tuple(steps))
+        steps.append(("load", component.size_gb / rates.restore_gb_h))
+    if backup.chain_d:
+        steps.append(("apply the chain", backup.chain_d * component.changed_gb_day / rates.restore_gb_h))
+    replayed = log if loss_h < age_h else None
+    if replayed and component.log_gb_day:
+        steps.append(("replay the log", (age_h - loss_h) * component.log_gb_day / DAY_H / rates.replay_gb_h))
+    steps.append(("check", rates.check_h))
+    return Outcome(loss_h, _total_h(steps), way=RESTORE, copy=backup, steps=tuple(steps), log=replayed)
 
 
 def freshest_age_h(copies: Iterable[Copy], component: Component) -> float:
@@ -330,13 +382,14 @@ def cost_usd_month(component: Component, copy: Copy) -> float:
         hosting_usd = prices.storage_usd_month(copy.store, stored_gb(component, copy))
     if copy.place != REGION:
         return hosting_usd
+    return hosting_usd + sent_gb_day(component, copy) * prices.MONTH_D * prices.BETWEEN_REGIONS_USD_GB
+
+
+def sent_gb_day(component: Component, copy: Copy) -> float:
+    """Return the daily traffic from the primary to a copy."""
     if copy.kind == FULL:
-        sent_gb_day = component.size_gb * DAY_H / copy.every_h
-    elif copy.kind == CHANGES:
-        sent_gb_day = component.changed_gb_day
-    else:
-        sent_gb_day = component.log_gb_day
-    return hosting_usd + sent_gb_day * prices.MONTH_D * prices.BETWEEN_REGIONS_USD_GB
+        return component.size_gb * DAY_H / copy.every_h
+    return component.changed_gb_day if copy.kind == CHANGES else component.log_gb_day
 
 
 def bill(plan: Plan, components: Mapping[str, Component]) -> list[tuple[str, Copy, float]]:

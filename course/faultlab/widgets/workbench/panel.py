@@ -26,14 +26,20 @@ FOREVER_S = 1e15  # JSON has no infinity. timeline.js has the same constant.
 
 def _labels(variable: str) -> dict[str, str | dict[str, str]]:
     return {
-        **shell_labels(),
+        **picture_labels(),
         "linked": _("Changes are written to {name} in your answer.", name=variable),
         "detached": _("Changes stay in this panel. To keep them, copy this code into your answer."),
         "unset": _("Not set"),
-        "met": _("Requirements met: {n} of {total}"),
         "advice": _(advice.HEADING),
         "earlier": _("Move up"),
         "later": _("Move down"),
+    }
+
+
+def picture_labels() -> dict[str, str | dict[str, str]]:
+    return {
+        **shell_labels(),
+        "met": _("Requirements met: {n} of {total}"),
         "lost": _("Data lost"),
         "deadline": _("Target"),
         "replay": _("▶ Replay"),
@@ -88,25 +94,25 @@ class Workbench(anywidget.AnyWidget):
             plan = source.read(request[origin], self._variable)
         for path, value in request["edits"]:
             plan = source.changed(plan, path, value)
-        view = _as_json(self._design.view(plan, request["scenario"]))
+        view = as_json(self._design.view(plan, request["scenario"]))
         del view["advice"][advice.ADVICE_MAX :]
         for group in view["groups"]:
             for choice in group["choices"]:
                 value = source.value_at(plan, choice["path"])
-                choice["value"] = choice["default"] if value is None else _as_json(value)
+                choice["value"] = choice["default"] if value is None else as_json(value)
         return {**view, "source": source.write(request[origin], self._variable, plan), "is_linked": origin == "cell"}
 
     def __repr__(self) -> str:
         return _placeholder(self.spec["title"])
 
 
-def _as_json(value: Any) -> Any:
+def as_json(value: Any) -> Any:
     if isinstance(value, float):
         return value if math.isfinite(value) else FOREVER_S
     if is_dataclass(value):
         value = vars(value)
     if isinstance(value, dict):
-        return {key: _as_json(item) for key, item in value.items()}
+        return {key: as_json(item) for key, item in value.items()}
     if isinstance(value, list | tuple | set):
-        return [_as_json(item) for item in value]
+        return [as_json(item) for item in value]
     return value

@@ -15,7 +15,8 @@ STEPS = {
     "try the standby": N_("futile failover"), "wait for the archive": N_("backup retrieval"),
     "open the copy": N_("redirecting requests"), "load": N_("loading the backup"), "replay the log": N_("log replay"),
     "check": N_("verification"), "wait for the archived log": N_("log retrieval"),
-    "load a bad backup": N_("loading the bad backup"),
+    "load a bad backup": N_("loading the bad backup"), "overhead": N_("overhead"), "fail over": N_("failover"),
+    "apply the chain": N_("applying incrementals"),
 }  # fmt: skip
 REMARKS = {
     "not practised": N_("Failover is slower because restores aren't tested at least every 92 days."),
@@ -47,6 +48,10 @@ def _identify(message: str, copy: Copy) -> str:
 
 
 def explain(outcome: Outcome) -> str:
+    return " ".join(explanation(outcome))
+
+
+def explanation(outcome: Outcome) -> list[str]:
     """Name the backup and break the downtime into its steps, or say why there's no recovery."""
     sentences = []
     if outcome.corrupt:
@@ -61,7 +66,7 @@ def explain(outcome: Outcome) -> str:
         sentences.append(_("Downtime = {steps}.", steps=steps))
     if outcome.remark:
         sentences.append(_(REMARKS[outcome.remark]))
-    return " ".join(sentences)
+    return sentences
 
 
 def _main_cause(case: Case) -> str:

@@ -59,20 +59,28 @@ BACKUP_FIELDS = {
 UNUSED_BY_STANDBYS = dict.fromkeys(("every", "keep", "store"), optional(schema.anything))
 
 
-def _backup(dataset: Component, value: Any, path: str) -> Copy:
+def parse_copy(value: Any, path: str) -> Copy:
     is_standby = isinstance(value, dict) and schema.intended(value.get("kind"), KINDS) == STANDBY
     fields = (BACKUP_FIELDS | UNUSED_BY_STANDBYS) if is_standby else BACKUP_FIELDS
     entry = _record(fields)(value, path)
     if entry["kind"] == STANDBY:
-        if dataset.files:
-            raise ValidationError(_("{path}: an object store can't have a standby. Use a backup instead.", path=path))
         return Copy(STANDBY, entry["place"], synchronous=entry["synchronous"])
     every_h, keep_d = entry["every"] / HOUR_S, entry["keep"] / DAY_S
-    copy = Copy(entry["kind"], entry["place"], every_h, keep_d, store=entry["store"], locked=entry["locked"])
-    if copy.kind != LOG and copy.takes_h(dataset) > every_h:
-        message = N_("{path}: this backup takes {takes}, so it can't run every {every}.")
-        takes = formatting.duration(copy.takes_h(dataset) * HOUR_S)
-        raise ValidationError(_(message, path=path, takes=takes, every=formatting.duration(entry["every"])))
+    return Copy(entry["kind"], entry["place"], every_h, keep_d, store=entry["store"], locked=entry["locked"])
+
+
+def describe_overlap(dataset: Component, copy: Copy, path: str) -> str:
+    message = N_("{path}: this backup takes {takes}, so it can't run every {every}.")
+    takes = formatting.duration(copy.takes_h(dataset) * HOUR_S)
+    return _(message, path=path, takes=takes, every=formatting.duration(copy.every_h * HOUR_S))
+
+
+def _backup(dataset: Component, value: Any, path: str) -> Copy:
+    copy = parse_copy(value, path)
+    if copy.kind == STANDBY and dataset.files:
+        raise ValidationError(_("{path}: an object store can't have a standby. Use a backup instead.", path=path))
+    if copy.kind not in (STANDBY, LOG) and copy.takes_h(dataset) > copy.every_h:
+        raise ValidationError(describe_overlap(dataset, copy, path))
     return copy
 
 

@@ -1,22 +1,21 @@
 """`BACKUP_PLAN` in the design workbench: the scenarios, and what a plan looks like in each one."""
 
-import math
 from collections.abc import Iterator, Sequence
 from itertools import product
 from typing import Any
 
 from faultlab.checks.exercises.backup import plan_report as report
+from faultlab.checks.exercises.backup import recovery_view
 from faultlab.checks.exercises.backup.backup_plan import advice, history_view, month_view, outcomes, targets
 from faultlab.checks.exercises.backup.backup_plan.controls import entry_label, groups
 from faultlab.checks.exercises.backup.backup_plan.labels import LABELS, PLACES
 from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
 from faultlab.checks.exercises.backup.plan_schema import plan_in
 from faultlab.checks.judging.plans.design_parts import ORDINARY_MONTH, limit
-from faultlab.formatting import duration, price
+from faultlab.formatting import price
 from faultlab.i18n import N_, _
 from faultlab.models import backup_plan as model
-from faultlab.quantities import HOUR_S, against, lost
-from faultlab.widgets.workbench.view import Box, Design, Lane, Link, Requirement, Span, State, View, Zone
+from faultlab.widgets.workbench.view import Box, Design, Lane, Requirement, View, Zone
 
 ALL_DATASETS = list(model.BANK)
 ORDINARY = ["zone", "region", "mistake", "damage"]
@@ -45,28 +44,14 @@ def _label(case: Case, names: list[str], disasters: list[str]) -> str:
     return dataset if len(disasters) == 1 else f"{dataset}, {disaster.lower()}"
 
 
-def _objectives(subject: str, case: Case, *, is_brief: bool = False) -> Iterator[Requirement]:
-    recovery = case.recovery
-    downtime_s, loss_s = recovery.downtime_s, recovery.loss_s
-    label = f"{subject}: {'RTO' if is_brief else _('downtime')}"
-    actual = _("no recovery") if math.isinf(downtime_s) else against(downtime_s, recovery.rto_s)
-    rto = f"≤ {duration(recovery.rto_s)}"
-    yield Requirement(label, actual, rto, is_met=recovery.meets_rto, ratio=downtime_s / recovery.rto_s)
-
-    metric = _("prior writes lost") if case.disaster.since_h else _("loss")
-    if is_brief:
-        metric = "RPO"
-    actual = lost(loss_s, recovery.rpo_s)
-    rpo = f"≤ {duration(recovery.rpo_s)}"
-    yield Requirement(f"{subject}: {metric}", actual, rpo, is_met=recovery.meets_rpo, ratio=loss_s / recovery.rpo_s)
-
-
 def _requirements(cases: dict[str, Case], *, is_brief: bool) -> Iterator[Requirement]:
     for label, case in cases.items():
         if len(cases) <= DETAILED_CASES_MAX:
-            yield from _objectives(label, case)
+            yield from recovery_view.objectives(label, case)
         else:
-            yield max(_objectives(label, case, is_brief=is_brief), key=lambda objective: objective.ratio or 0)
+            yield max(
+                recovery_view.objectives(label, case, is_brief=is_brief), key=lambda objective: objective.ratio or 0
+            )
 
 
 def _lanes(cases: dict[str, Case]) -> list[Lane]:
@@ -74,29 +59,9 @@ def _lanes(cases: dict[str, Case]) -> list[Lane]:
     labeled_s = {list(cases.values())[-1].recovery.rto_s}
     lanes = []
     for label, case in cases.items():
-        lanes.append(_lane(label, case, shows_target=case.recovery.rto_s not in labeled_s))
+        lanes.append(recovery_view.lane(label, case, shows_target=case.recovery.rto_s not in labeled_s))
         labeled_s.add(case.recovery.rto_s)
     return lanes
-
-
-def _lane(subject: str, case: Case, *, shows_target: bool) -> Lane:
-    outcome, recovery = case.outcome, case.recovery
-    spans = []
-    end_h = 0.0
-    for step, hours in outcome.steps:
-        end_h += hours
-        spans.append(Span(_(report.STEPS[step]), (end_h - hours) * HOUR_S, end_h * HOUR_S))
-    if outcome.reason and not spans:
-        spans.append(Span(_("no recovery"), 0, math.inf, "down"))
-    target = f"≤ {duration(recovery.rto_s)}".replace(" ", "\u00a0")
-    label = f"{subject} {target}" if shows_target else subject
-    return Lane(label, spans, target_s=recovery.rto_s, lost_s=recovery.loss_s, lost_target_s=recovery.rpo_s)
-
-
-def _is_destroyed(copy: model.Copy, case: Case) -> bool:
-    disaster = case.disaster
-    has_bad_data = copy == case.outcome.corrupt or (copy.kind == model.STANDBY and disaster.since_h > 0)
-    return copy.place in disaster.lost or has_bad_data or (disaster.intruder and not copy.locked)
 
 
 def _backup_boxes(plan: model.Plan, place: str, case: Case, *, is_shared: bool) -> Iterator[Box]:
@@ -106,11 +71,7 @@ def _backup_boxes(plan: model.Plan, place: str, case: Case, *, is_shared: bool) 
     indexes_by_box = [indexes_here] if is_shared and indexes_here else [[index] for index in indexes_here]
     for indexes in indexes_by_box:
         copies = [entries[index] for index in indexes]
-        changes: list[tuple[float, State]] = []
-        if case.outcome.copy in copies:
-            changes.append((case.recovery.downtime_s, "up"))
-        elif case.outcome.reason or all(_is_destroyed(copy, case) for copy in copies):
-            changes.append((0, "down"))
+        changes = recovery_view.fate(copies, case)
         subject = case.dataset if is_shared else copies[0].kind
         usd = sum(model.cost_usd_month(model.BANK[case.dataset], copy) for copy in copies)
         group = entry_label(plan, case.dataset, indexes[-1], with_dataset=is_shared)
@@ -118,23 +79,9 @@ def _backup_boxes(plan: model.Plan, place: str, case: Case, *, is_shared: bool) 
 
 
 def _zone(plan: model.Plan, place: str, cases: Sequence[Case]) -> Zone:
-    """Draw one location. `cases` has one entry per dataset, all for the same disaster."""
-    disaster = cases[0].disaster
-    boxes = []
-    if place == model.HERE:
-        changes: list[tuple[float, State]] = [(0, "down")]
-        restored_s = max(case.recovery.downtime_s for case in cases)
-        # Encrypted data stays encrypted, so the service comes back on the restored backup, as it does after an outage.
-        if not (disaster.lost or disaster.intruder) and restored_s < math.inf:
-            changes.append((restored_s, "up"))
-        boxes.append(Box(_("Live data"), changes=changes, group=_("Runbook")))
-    for case in cases:
-        boxes += _backup_boxes(plan, place, case, is_shared=len(cases) > 1)
-    is_down = place in disaster.lost
-    farther = model.PLACES[model.PLACES.index(place) + 1 :]
-    has_link = any(copy.place in farther for case in cases for copy in plan.copies.get(case.dataset, ()))
-    links = [Link(is_cut=is_down)] if has_link else []
-    return Zone(_(PLACES[place]), boxes, links, is_down=is_down)
+    boxes = [box for case in cases for box in _backup_boxes(plan, place, case, is_shared=len(cases) > 1)]
+    places_used = {copy.place for case in cases for copy in plan.copies.get(case.dataset, ())}
+    return recovery_view.zone(place, cases, boxes, places_used)
 
 
 def view(data: Any, scenario: str) -> View:
@@ -156,7 +103,7 @@ def view(data: Any, scenario: str) -> View:
     requirements = list(_requirements(labeled, is_brief=len(disasters) > 1))
     lanes = _lanes(labeled)
     if scenario in ("corruption", "ransomware"):
-        lanes.append(Lane(_("To redo"), [], lost_s=cases[0].disaster.since_h * HOUR_S, lost_target_s=0))
+        lanes.append(recovery_view.redo_lane(cases[0].disaster))
 
     is_optional = scenario in OPTIONAL
     story = report.summary(focus)

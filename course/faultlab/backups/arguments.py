@@ -1,0 +1,73 @@
+"""Parsers for the arguments of a review. Any mistake raises a ValueError with one line in the user's language."""
+
+import inspect
+from collections.abc import Callable, Iterable
+from decimal import Decimal
+from functools import wraps
+from numbers import Real
+
+from faultlab.checks.judging import schema
+from faultlab.checks.judging.schema import Parser, ValidationError, optional
+from faultlab.console import escape_controls
+from faultlab.i18n import _
+
+DISASTERS = ("zone", "region", "deletion", "corruption", "ransomware", "unreadable")
+
+
+def one_line(text: str) -> str:
+    return escape_controls(text).replace("\n", "\\n")
+
+
+def explains_mistakes[**P, R](subject: Callable[..., str]) -> Callable[[Callable[P, R]], Callable[P, R]]:
+    """Report a missing or misspelled argument like any other mistake. `subject` names the call, given its arguments.
+
+    Python's own TypeError would be in English, and wouldn't say which dataset it's about."""
+
+    def decorate(function: Callable[P, R]) -> Callable[P, R]:
+        parameters = inspect.signature(function).parameters
+        positional = [name for name, parameter in parameters.items() if parameter.kind != parameter.KEYWORD_ONLY]
+        required = [name for name, parameter in parameters.items() if parameter.default is parameter.empty]
+        keywords = schema.map_of(schema.anything, [name for name in parameters if name != "self"])
+
+        @wraps(function)
+        def call(*args: P.args, **kwargs: P.kwargs) -> R:
+            given = dict(zip(positional, args, strict=False)) | kwargs
+            path = subject(given)
+            try:
+                if len(args) > len(positional):
+                    raise ValidationError(_("{path}: pass every argument after the first by name.", path=path))
+                keywords(kwargs, path)
+                if absent := [name for name in required if name not in given]:
+                    raise needs(path, absent)
+                return function(*args, **kwargs)
+            except ValidationError as error:
+                # The parsers' frames would only bury the message.
+                raise ValueError(one_line(str(error))) from None
+
+        return call
+
+    return decorate
+
+
+def needs(path: str, names: Iterable[str]) -> ValidationError:
+    return ValidationError(_("{path} needs a value for {names}.", path=path, names=", ".join(names)))
+
+
+def amount(least: float, most: float) -> Parser[float]:
+    """A number within bounds, which may come from NumPy or from a database driver."""
+    parse = schema.number(least, most)
+
+    def parse_any(value: object, path: str) -> float:
+        is_foreign = isinstance(value, Real | Decimal) and not isinstance(value, int)
+        return parse(float(value) if is_foreign else value, path)  # type: ignore[arg-type]
+
+    return parse_any
+
+
+def by_disaster(value: object, path: str) -> dict[str, float]:
+    """Parse one duration for every disaster, or a dict with a "default" and the exceptions to it."""
+    if not isinstance(value, dict):
+        return dict.fromkeys(DISASTERS, schema.duration()(value, path))
+    exceptions = dict.fromkeys(DISASTERS, optional(schema.duration()))
+    durations_s = schema.record({"default": schema.duration(), **exceptions})(value, path)
+    return {name: durations_s.get(name, durations_s["default"]) for name in DISASTERS}

@@ -1,0 +1,75 @@
+"""A user's dataset: its size, its objectives, and its copies."""
+
+from collections.abc import Mapping, Sequence
+
+from faultlab.backups.arguments import amount, by_disaster, explains_mistakes, needs
+from faultlab.checks.exercises.backup.plan_schema import parse_copy
+from faultlab.checks.judging import schema
+from faultlab.i18n import _
+from faultlab.models.backup_plan import CHANGES, LOG, STANDBY
+
+SIZE_GB_MIN, SIZE_GB_MAX = 1e-6, 1e9  # a kilobyte and an exabyte
+
+type CopyEntry = Mapping[str, str | bool]  # as it's written in exercise 3.3
+
+
+def path_of(name: object) -> str:
+    return f"Dataset({schema.shown(name)})"
+
+
+class Dataset:
+    """A database or a file store. The arguments are parsed immediately, so an error points to the line that has it."""
+
+    @explains_mistakes(lambda given: path_of(given["name"]) if "name" in given else "Dataset")
+    def __init__(
+        self,
+        name: str,
+        *,
+        size_gb: float,
+        rto: str | Mapping[str, str],
+        rpo: str | Mapping[str, str],
+        copies: Sequence[CopyEntry],
+        changed_gb_day: float | None = None,
+        log_gb_day: float | None = None,
+        failover: str | None = None,
+        lag: str | None = None,
+        chain: str | None = None,
+        compression: float = 1,
+    ) -> None:
+        path = path_of(name)
+        if not isinstance(name, str) or not name.strip():
+            raise schema.invalid(f"{path}.name", name, _("a string that isn't blank"))
+        self.name = name
+        self.size_gb = amount(SIZE_GB_MIN, SIZE_GB_MAX)(size_gb, f"{path}.size_gb")
+        self.rto_s = by_disaster(rto, f"{path}.rto")
+        self.rpo_s = by_disaster(rpo, f"{path}.rpo")
+        self.copies = schema.list_of(parse_copy)(copies, f"{path}.copies")
+        if not self.copies:
+            raise schema.invalid(f"{path}.copies", copies, _("a list with at least one copy"))
+        self.entries = [dict(entry) for entry in copies]
+
+        # There's no safe guess for any of these, so each is required as soon as a copy depends on it.
+        standbys = [copy for copy in self.copies if copy.kind == STANDBY]
+        kinds = {copy.kind for copy in self.copies}
+        is_missing = {
+            "changed_gb_day": changed_gb_day is None and CHANGES in kinds,
+            "log_gb_day": log_gb_day is None and LOG in kinds,
+            "failover": failover is None and bool(standbys),
+            "lag": lag is None and not all(standby.synchronous for standby in standbys),
+        }
+        if any(is_missing.values()):
+            raise needs(path, (key for key in is_missing if is_missing[key]))
+
+        daily = amount(0, SIZE_GB_MAX)
+        self.changed_gb_day = 0.0 if changed_gb_day is None else daily(changed_gb_day, f"{path}.changed_gb_day")
+        self.log_gb_day = 0.0 if log_gb_day is None else daily(log_gb_day, f"{path}.log_gb_day")
+        self.failover_s = 0.0 if failover is None else schema.duration()(failover, f"{path}.failover")
+        self.lag_s = 0.0 if lag is None else schema.duration()(lag, f"{path}.lag")
+        self.chain_s = None if chain is None else schema.duration()(chain, f"{path}.chain")
+        self.compression = amount(1, 1000)(compression, f"{path}.compression")
+
+    def copy_path(self, index: int) -> str:
+        return schema.at(f"{path_of(self.name)}.copies", index)
+
+    def __repr__(self) -> str:
+        return path_of(self.name)

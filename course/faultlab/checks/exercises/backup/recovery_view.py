@@ -1,0 +1,88 @@
+"""Draws a recovery: its objectives, its timeline, and what becomes of each copy. A review of backups uses it too."""
+
+import math
+from collections.abc import Collection, Iterable, Iterator, Sequence
+
+from faultlab.checks.exercises.backup import plan_report as report
+from faultlab.checks.exercises.backup.backup_plan.labels import PLACES
+from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
+from faultlab.formatting import duration
+from faultlab.i18n import _
+from faultlab.models import backup_plan as model
+from faultlab.quantities import HOUR_S, against, lost
+from faultlab.widgets.workbench.view import Box, Lane, Link, Requirement, Span, State, Zone
+
+
+def _ratio(actual_s: float, target_s: float) -> float:
+    if target_s:
+        return actual_s / target_s
+    return math.inf if actual_s else 0.0
+
+
+def objectives(subject: str, case: Case, *, is_brief: bool = False) -> Iterator[Requirement]:
+    recovery = case.recovery
+    downtime_s, loss_s = recovery.downtime_s, recovery.loss_s
+    label = f"{subject}: {'RTO' if is_brief else _('downtime')}"
+    actual = _("no recovery") if math.isinf(downtime_s) else against(downtime_s, recovery.rto_s)
+    rto = f"≤ {duration(recovery.rto_s)}"
+    yield Requirement(label, actual, rto, is_met=recovery.meets_rto, ratio=_ratio(downtime_s, recovery.rto_s))
+
+    metric = _("prior writes lost") if case.disaster.since_h else _("loss")
+    if is_brief:
+        metric = "RPO"
+    actual = lost(loss_s, recovery.rpo_s)
+    rpo = f"≤ {duration(recovery.rpo_s)}"
+    yield Requirement(
+        f"{subject}: {metric}", actual, rpo, is_met=recovery.meets_rpo, ratio=_ratio(loss_s, recovery.rpo_s)
+    )
+
+
+def lane(subject: str, case: Case, *, shows_target: bool) -> Lane:
+    outcome, recovery = case.outcome, case.recovery
+    spans = []
+    end_h = 0.0
+    for step, hours in outcome.steps:
+        end_h += hours
+        spans.append(Span(_(report.STEPS[step]), (end_h - hours) * HOUR_S, end_h * HOUR_S))
+    if outcome.reason and not spans:
+        spans.append(Span(_("no recovery"), 0, math.inf, "down"))
+    target = f"≤ {duration(recovery.rto_s)}".replace(" ", "\u00a0")
+    label = f"{subject} {target}" if shows_target else subject
+    return Lane(label, spans, target_s=recovery.rto_s, lost_s=recovery.loss_s, lost_target_s=recovery.rpo_s)
+
+
+def redo_lane(disaster: model.Disaster) -> Lane:
+    """Show the writes made since the incident, which a restore discards."""
+    return Lane(_("To redo"), [], lost_s=disaster.since_h * HOUR_S, lost_target_s=0)
+
+
+def _is_destroyed(copy: model.Copy, case: Case) -> bool:
+    disaster = case.disaster
+    has_bad_data = copy == case.outcome.corrupt or (copy.kind == model.STANDBY and disaster.since_h > 0)
+    return has_bad_data or disaster.destroys(copy)
+
+
+def fate(copies: Sequence[model.Copy], case: Case) -> list[tuple[float, State]]:
+    """Return the changes of state for a box that holds `copies`."""
+    if case.outcome.copy in copies:
+        return [(case.recovery.downtime_s, "up")]
+    if case.outcome.reason or all(_is_destroyed(copy, case) for copy in copies):
+        return [(0, "down")]
+    return []
+
+
+def zone(place: str, cases: Sequence[Case], backups: Iterable[Box], places_used: Collection[str]) -> Zone:
+    """Draw one location. `cases` has one entry per dataset, all for the same disaster."""
+    disaster = cases[0].disaster
+    boxes = list(backups)
+    if place == model.HERE:
+        changes: list[tuple[float, State]] = [(0, "down")]
+        restored_s = max(case.recovery.downtime_s for case in cases)
+        # Encrypted data stays encrypted, so the service comes back on the restored backup, as it does after an outage.
+        if not (disaster.lost or disaster.intruder) and restored_s < math.inf:
+            changes.append((restored_s, "up"))
+        boxes.insert(0, Box(_("Live data"), changes=changes, group=_("Runbook")))
+    is_down = place in disaster.lost
+    farther = model.PLACES[model.PLACES.index(place) + 1 :]
+    links = [Link(is_cut=is_down)] if any(other in places_used for other in farther) else []
+    return Zone(_(PLACES[place]), boxes, links, is_down=is_down)
