@@ -17,7 +17,7 @@ from faultlab.authoring.build import ROOT
 from web import tools
 
 SOURCES = ROOT / "docs" / "reference"
-GUIDES = (ROOT / "docs" / "real-cluster.md", ROOT / "docs" / "writing-checks.md")
+GUIDES = tuple(ROOT / "docs" / f"{name}.md" for name in ("test-client", "real-cluster", "writing-checks"))
 # Code comes first in the pattern so that `handlers[0](ctx)` isn't taken for a link.
 CODE_OR_LINK = re.compile(
     r"^```.*?^```|`[^`\n]*`|\[(?P<text>[^\]]+)\]\((?!https?://)(?P<path>[^)#\s]+)(?P<fragment>#[^)\s]*)?\)",

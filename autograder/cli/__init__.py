@@ -6,7 +6,7 @@ messages, not tracebacks (see `common.handle_errors`), and make the exit status 
 
 import click
 
-from autograder.cli import authoring, hub, instructor, learner, oral, release, roster, scores, serve
+from autograder.cli import authoring, client, hub, instructor, learner, oral, release, roster, scores, serve
 from autograder.cli.help_pages import Translated
 from faultlab.console import show_everything
 from faultlab.i18n import LANGUAGES, N_, default_language, use_language
@@ -38,7 +38,7 @@ def main() -> None:
     pass
 
 
-for _module in (oral, scores, authoring, hub, instructor, learner, release, roster, serve):
+for _module in (oral, scores, authoring, client, hub, instructor, learner, release, roster, serve):
     for _value in vars(_module).values():
         if isinstance(_value, click.Command):
             main.add_command(_value)

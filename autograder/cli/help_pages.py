@@ -28,6 +28,10 @@ EXAMPLES = {
         (N_("Serve the reference Raft on ports 7001 to 7005"), "serve --reference --nodes 5 --port 7001"),
         (N_("Serve another class, and keep its data between runs"), "serve store.py --class Store --data store-data"),
     ],
+    "test-client": [
+        (N_("Test a Python function"), "test-client shop.payments:charge --deadline 10"),
+        (N_("Test a command in any language"), "test-client --deadline 10 -- curl --retry 3 -d amount=5 '{url}'"),
+    ],
     "report": [(N_("Create a report on your capstone project"), 'report --name "Ada Lovelace"')],
     "submit": [
         (N_("Submit your copy in work/"), "submit 3.2-resilience"),

@@ -37,7 +37,8 @@ def main() -> None:
     # A clone's `.venv` outlives `git pull`, and the rest of the code would fail with a syntax error.
     if sys.version_info < (3, 14):  # noqa: UP036
         sys.exit("Faultlab needs Python 3.14 or newer. Install it, and then run `make lab` to rebuild the environment.")
-    variables = environment()
+    # That command runs the user's own program, which needs the user's settings.
+    variables = dict(os.environ) if "test-client" in sys.argv[1:4] else environment()
     dropped = os.environ.keys() - variables.keys()
     for name in dropped:
         del os.environ[name]

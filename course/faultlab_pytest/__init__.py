@@ -1,4 +1,4 @@
-"""A pytest plugin: when an assertion about a simulator result fails, add the counterexample to the report.
+"""A pytest plugin: when an assertion about a Faultlab result fails, add the counterexample or review to the report.
 
 pytest loads this module in every project that has Faultlab installed. It's outside the `faultlab` package so that
 loading it imports nothing else, and it does nothing until an assertion fails in a run that has imported the simulator.
@@ -34,7 +34,11 @@ def _explain(error: AssertionError, failure: Any) -> None:
 
     *_callers, (frame, line) = traceback.walk_tb(error.__traceback__)  # the innermost frame
     statement = _assert_at(frame, line)
-    explanations = reports(_asserted_values(frame, statement))
+    values = _asserted_values(frame, statement)
+    reviews = [value for value in values if getattr(type(value), "explains_itself", False) is True and not value]
+    for review in dict.fromkeys(map(str, reviews)):
+        failure.addsection("faultlab", review)
+    explanations = reports(values)
     for explanation in explanations:
         failure.addsection("faultlab", explanation)
     if not explanations or statement is None or failure.reprcrash is None:

@@ -70,6 +70,10 @@ AREAS = (
             "tests/unit/live/test_postgres.py",
         ),
     ),
+    Area(
+        sources=(f"{LIVE}/client_review", "autograder/cli/client.py", "course/src/3.2-resilience.md"),
+        tests=("tests/unit/live/client_review/test_real_clients.py", "tests/notebooks/test_client_lab.py"),
+    ),
     Area(sources=("autograder/batch",), tests=("tests/grading/batch/test_class.py",)),
     Area(sources=("autograder/oral", "autograder/cli/oral.py"), tests=("tests/grading/oral/",)),
     Area(

@@ -17,6 +17,7 @@ The other labs have no fault plan, and kill real processes instead:
 - `sentinel_failover()` kills a Redis primary and measures the failover.
 - `run_on_workers()` runs tasks on worker processes and can kill one of them.
 - `NodeCluster` runs the simulator's `Node` classes, unchanged, as real processes.
+- `review_client()` runs your own HTTP client against misbehaving servers, and judges what it does.
 
 Modules load on first use, and heavy libraries load when a server starts. A browser has no processes or sockets, so
 `browser.py` provides substitutes.
@@ -33,6 +34,8 @@ if IN_BROWSER:
     stand_for_dask()
 
 _EXPORTS = {
+    "client_review.options": ["ClientReviewError"],
+    "client_review.review": ["ClientReview", "review_client"],
     "etcd_cluster": ["EtcdCluster", "EtcdError"],
     "etcd_fencing": ["etcd_lock"],
     "etcd_run": ["Recording", "failover_recording", "failover_run"],

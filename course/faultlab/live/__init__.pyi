@@ -1,5 +1,8 @@
 # For type checkers, which can't follow the lazy exports in __init__.py.
 
+from faultlab.live.client_review.options import ClientReviewError as ClientReviewError
+from faultlab.live.client_review.review import ClientReview as ClientReview
+from faultlab.live.client_review.review import review_client as review_client
 from faultlab.live.etcd_cluster import EtcdCluster as EtcdCluster
 from faultlab.live.etcd_cluster import EtcdError as EtcdError
 from faultlab.live.etcd_fencing import etcd_lock as etcd_lock

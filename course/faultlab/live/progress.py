@@ -9,7 +9,7 @@ WIDTH = 20  # of the bar, in characters
 
 
 class ProgressLine:
-    """Redraws itself in place and is erased on exit. Logs and pipes get only the line passed to `finish`."""
+    """Redraws itself in place and is erased on exit. Logs and pipes get only what goes to `log` and `finish`."""
 
     def __init__(self, title: str) -> None:
         in_notebook = type(sys.stdout).__module__.startswith("ipykernel")
@@ -18,6 +18,7 @@ class ProgressLine:
         self._can_redraw = in_notebook or self._stream.isatty()
         self._title = title
         self._current_text = ""
+        self._logged = ""
 
     def __enter__(self) -> Self:
         self._draw(f"{self._title}...")
@@ -34,6 +35,12 @@ class ProgressLine:
 
     def show(self, step: str) -> None:
         self._draw(f"{step}...")
+
+    def log(self, step: str) -> None:
+        """Print a step where the line can't be redrawn, unless it's the same as the last one."""
+        if not self._can_redraw and step != self._logged:
+            print(step, file=self._stream, flush=True)
+            self._logged = step
 
     def finish(self, message: str) -> None:
         self._erase()

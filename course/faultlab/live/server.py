@@ -179,8 +179,8 @@ class Service(ABC):
                 via.settle()
 
 
-class LoopService(Service):
-    """A service on an event loop in a thread of its own, which works beside the loop of a Jupyter kernel."""
+class LoopThread(ABC):
+    """A server on an event loop in a thread of its own, which works beside the loop of a Jupyter kernel."""
 
     _thread: threading.Thread | None = None
 
@@ -243,3 +243,7 @@ class LoopService(Service):
 
     def _in_loop(self, coroutine: Any, timeout_s: float | None = None) -> Any:
         return asyncio.run_coroutine_threadsafe(coroutine, self._loop).result(timeout_s)
+
+
+class LoopService(LoopThread, Service):
+    pass

@@ -101,6 +101,7 @@ LAYERS = [
     ["autograder.grades", "autograder.judge"],
     ["autograder.submissions", "autograder.sandbox"],
     ["autograder.context", "autograder.decoding", "autograder.errors", "autograder.logs"],
+    ["faultlab.live.client_review"],
     ["faultlab.authoring", "faultlab.backups"],
     [f"faultlab.checks.{path.stem}" for path in PACKAGE.glob("checks/[a-z]*.py") if path.stem != "designs"],
     ["faultlab.checks.designs", "faultlab.checks.replay"],
