@@ -1,5 +1,6 @@
 """Chapter 3.2's claims match what its cells, its panels, and the libraries it recommends actually do."""
 
+import contextlib
 import itertools
 import random
 import re
@@ -19,6 +20,7 @@ from urllib3.exceptions import MaxRetryError, ProtocolError
 
 from faultlab.errors import BulkheadFullError, CircuitOpenError, HTTPError
 from faultlab.live import HTTPServer
+from faultlab.live.http_server import BODY
 from faultlab.live.ports import hold_port
 from faultlab.live.postgres.lab import PostgresLab
 from faultlab.models import stack
@@ -402,7 +404,7 @@ def url(server):
 
 def test_the_snippet_retries_a_shed_call_after_a_short_delay(snippet, sleeps, capsys):
     exec(snippet, {})
-    assert capsys.readouterr().out == "200 [('GET', '/prices'), ('GET', '/prices')]\n"
+    assert capsys.readouterr().out == f"{(200, BODY)} [('GET', '/prices'), ('GET', '/prices')]\n"
     assert len(sleeps) == 1 and 0 < sleeps[0] <= 0.1
 
 
@@ -412,22 +414,22 @@ def test_the_snippet_retries_a_shed_call_after_a_short_delay(snippet, sleeps, ca
 def test_the_snippet_retries_the_same_responses_as_the_payment_client(client, store, server, sleeps, step):
     server.plan.set([], then=step)
     retries = int(store.payments.retry.may_retry(HTTPError(*step)))
-    assert client.get(url(server)).status == step[0]
+    assert client.get(url(server))[0] == step[0]
     assert (len(server.requests), len(sleeps), client.budget.tokens) == (1 + retries, retries, 10 - retries)
 
 
-def test_the_snippet_retries_a_dropped_connection_once(client, server, sleeps):
+def test_the_snippet_does_not_retry_a_connection_that_drops_partway_through_the_body(client, server):
     server.plan.set([], then="reset")
-    with pytest.raises(MaxRetryError, match="ProtocolError"):
+    with pytest.raises(ProtocolError):
         client.get(url(server))
-    assert len(server.requests) == 2 and len(sleeps) == 1
+    assert len(server.requests) == 1
 
 
 def test_the_snippets_budget_adds_a_tenth_to_the_load_once_its_savings_are_spent(client, server, sleeps):
     server.plan.set([], then=(503, 0))
     while client.budget.spend():
         pass
-    assert {client.get(url(server)).status for _ in range(50)} == {503}
+    assert {client.get(url(server))[0] for _ in range(50)} == {503}
     assert len(server.requests) == 55
     assert client.http.connection_from_url(url(server)).pool.qsize() == 10  # Every connection was returned.
 
@@ -440,7 +442,7 @@ def test_the_snippets_bulkhead_counts_a_caller_that_sleeps_between_attempts(clie
     monkeypatch.setattr(urllib3.util.retry, "time", types.SimpleNamespace(sleep=sleep))
     assert all(client.slots.acquire(blocking=False) for _ in range(9))
     server.plan.set([503], then="ok")
-    assert client.get(url(server)).status == 200
+    assert client.get(url(server))[0] == 200
     assert len(server.requests) == 2 and client.slots.acquire(blocking=False)
 
 
@@ -496,21 +498,37 @@ def test_the_timeouts_apply_to_each_socket_operation_and_are_off_by_default(http
     assert [timeout_s for timeout_s, _ in itertools.groupby(timeouts)] == [1, 2, None]
 
 
-def test_a_response_that_trickles_in_outlasts_the_read_timeout(http):
-    def trickle(listener):
-        with listener.accept()[0] as connection:
+@contextlib.contextmanager
+def dripping(*statuses):
+    """Yield the URL of a server that answers with each status in turn, and takes 1.2 s over each 60-byte body."""
+
+    def drip(connection, status):
+        with connection, contextlib.suppress(ConnectionError):
             connection.recv(4096)
-            connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 60\r\n\r\n")
+            connection.sendall(b"HTTP/1.1 %d X\r\nContent-Length: 60\r\n\r\n" % status)
             for _ in range(60):
                 time.sleep(0.02)
                 connection.sendall(b"x")
+            finished.append(status)
 
+    finished = []
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        sender = threading.Thread(target=trickle, args=[listener], daemon=True)
+        sender = threading.Thread(target=lambda: [drip(listener.accept()[0], one) for one in statuses], daemon=True)
         sender.start()
-        response = http.request("GET", f"http://127.0.0.1:{listener.getsockname()[1]}/", timeout=1, retries=False)
+        yield f"http://127.0.0.1:{listener.getsockname()[1]}/", finished
         sender.join()
-    assert response.data == b"x" * 60
+
+
+def test_a_dripping_body_outlasts_the_read_timeout(http):
+    with dripping(200) as (address, _finished):
+        assert http.request("GET", address, timeout=1, retries=False).data == b"x" * 60
+
+
+def test_the_snippet_abandons_a_dripping_error_and_then_a_dripping_body_at_its_deadline(client):
+    client.get.__globals__["time"] = types.SimpleNamespace(monotonic=itertools.count().__next__)
+    with dripping(503, 200) as (address, finished), pytest.raises(TimeoutError):
+        client.get(address)
+    assert finished == []
 
 
 @pytest.mark.server

@@ -27,7 +27,7 @@ THOUSANDS = {
 }
 DECIMAL_COMMA = re.compile(r"(?<=\d)(?:,|\{,\})(?=\d)")
 # The parts of a URL that may differ in a translation: the language code and the fragment.
-OWN_LANGUAGE = re.compile(r"(?<=[/.])(?:en|ru)(?=[/.])|^(?:en|ru)(?=[/.])|(?<=//)(?:en|ru)(?=\.)|#.*$")
+OWN_LANGUAGE = re.compile(r"\.ru(?=\.md)|(?<=[/.])(?:en|ru)(?=[/.])|^(?:en|ru)(?=[/.])|(?<=//)(?:en|ru)(?=\.)|#.*$")
 
 
 def differences(source: Source) -> list[str]:
