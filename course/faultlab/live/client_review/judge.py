@@ -56,10 +56,17 @@ def _judge_call(call: Call, seen: Observations) -> Judgments:
     first = call.attempts[0].answer
     if first in TAKES_EFFECT and seen.method not in IDEMPOTENT_METHODS:
         yield from _duplicates(call, seen)
-    elif first in ROUNDING_S:
-        yield from _early_retry(call)
-    elif first is Answer.BAD_REQUEST:
-        yield from _permanent_error(call)
+    elif first in ROUNDING_S or first is Answer.BAD_REQUEST:
+        for kind, evidence in _early_retry(call) if first in ROUNDING_S else _permanent_error(call):
+            if kind and _may_have_missed_response(call, seen):
+                yield None, _("It retried, but this machine stalled, so the response may have reached it too late.")
+            else:
+                yield kind, evidence
+
+
+def _may_have_missed_response(call: Call, seen: Observations) -> bool:
+    """The hang shows how soon the client resends a request that has no response, after a timeout or as a hedge."""
+    return any(retry.at_s < 3 * call.stall_s for hang in seen.of("hang") for retry in hang.attempts[1:2])
 
 
 def _deadline(call: Call, deadline_s: float) -> Judgments:

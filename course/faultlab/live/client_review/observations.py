@@ -35,6 +35,7 @@ class Call:
     has_returned: bool  # If not, we stopped it after `duration_s`.
     error: str = ""  # an exception's class, or a command's exit status
     allowance_s: float = 0.0  # how much of `duration_s` could be due to this machine, and not to the client
+    stall_s: float = 0.0  # the longest that the machine kept us waiting during the call
     likely_key_header: str = ""  # a header, other than the expected one, that seems to identify the operation
 
 

@@ -114,6 +114,7 @@ class _RunningCall:
             self.has_returned,
             self.failure.summary,
             self.allowance_s,
+            self._lag_s,
             self.server.likely_key_header,
         )
 

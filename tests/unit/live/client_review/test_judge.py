@@ -108,6 +108,15 @@ def test_one_different_request_after_a_400_may_be_a_fallback_but_two_are_retries
     assert kinds(call("permanent_error", changed, changed)) == [Kind.RETRIED_PERMANENT_ERROR]
 
 
+@pytest.mark.parametrize(
+    ("scenario", "kind"), [("permanent_error", Kind.RETRIED_PERMANENT_ERROR), ("retry_after_seconds", Kind.EARLY_RETRY)]
+)
+def test_a_client_that_may_have_timed_out_during_a_stall_is_not_accused(scenario, kind):
+    hang = call("hang", (0.6, {"key": Key.REPEATED}))
+    assert kinds(hang, call(scenario, 0.6, asked_wait_s=4, stall_s=0.05)) == [kind]
+    assert kinds(hang, call(scenario, 0.6, asked_wait_s=4, stall_s=0.5)) == [CANT_TELL]
+
+
 def test_a_request_that_never_arrives_proves_nothing():
     assert kinds(Call("hang", (), 0, False)) == [CANT_TELL]
 
