@@ -30,6 +30,8 @@ class Row:
 class Review:
     """It's truthy if every recovery meets its objectives and every copy can keep to its schedule."""
 
+    explains_itself = True  # for the pytest plugin
+
     def __init__(self, findings: Sequence[Findings], advice: list[str]) -> None:
         self._findings = findings
         self.rows = [row for found in findings for row in _rows(found)]
