@@ -10,6 +10,8 @@
 4. A handler that raises violates "no handler fails", and its node is down.
 5. A crashed node keeps its disk. Messages to it wait; they are the slow ones, and a lost one is a budget's matter.
 6. A client makes its calls one after the other, to any of its nodes that is up. Its timeouts and retries play no part.
+7. Timers wait while `in_flight_max` or more messages are in flight, so that retries can't pile up without end. Nothing
+   is dropped: every schedule within the bound is also a schedule without it.
 
 A step of a schedule is a tuple: ("deliver", source, target, message), ("again", ...) for a duplicate, ("lose", ...)
 (with a number at the end if it is not the oldest of equal messages on a "fifo" link), ("timer", node, name),
@@ -22,11 +24,13 @@ Source: stateright and DSLabs for handlers that are searched as they are run; TL
 from __future__ import annotations
 
 import marshal
+import sys
+from collections import Counter
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import lru_cache, partial
 from itertools import chain, permutations, takewhile
-from typing import Any, Protocol, TypeVar
+from typing import Any, Literal, Protocol, TypeVar
 
 from faultlab.sim.error_text import error_text
 from faultlab.sim.handler_typos import Typo, handler_typos
@@ -48,6 +52,9 @@ DELIVER, AGAIN, LOSE, FIRE, CRASH, RESTART, REQUEST = "deliver", "again", "lose"
 MUST = frozenset((DELIVER, FIRE, REQUEST))
 NO_FAILURE = "no handler fails"
 _CACHED_BYTES_MAX = 2_000
+_COPIES_IN_A_PILE = 3
+
+Restarts = bool | Literal["eventually"]
 
 _After = TypeVar("_After")
 
@@ -67,7 +74,8 @@ class Budget:
     """How much may go wrong in one run. `timers` is how many timers may run out in all; None: any number.
 
     `empty_disks`: how many restarts may find nothing on the disk. `restarts`: may crashed nodes start again at all?
-    `crashable`: the names of the nodes that may crash; None: any of them.
+    With "eventually", they must. `crashable`: the names of the nodes that may crash; None: any of them.
+    `in_flight_max`: rule 7; None: no bound.
     """
 
     losses: int = 0
@@ -75,8 +83,17 @@ class Budget:
     crashes: int = 0
     timers: int | None = None
     empty_disks: int = 0
-    restarts: bool = True
+    restarts: Restarts = True
     crashable: frozenset[str] | None = None
+    in_flight_max: int | None = None
+
+    def __post_init__(self) -> None:
+        if not isinstance(self.restarts, bool) and self.restarts != "eventually":
+            value = repr(self.restarts)
+            raise ValueError(error_text('restarts must be True, False, or "eventually"; got {value}', value=value))
+        if self.in_flight_max is not None and (type(self.in_flight_max) is not int or self.in_flight_max < 1):
+            value = repr(self.in_flight_max)
+            raise ValueError(error_text("in_flight_max must be a positive integer or None; got {value}", value=value))
 
 
 @dataclass(slots=True)
@@ -179,6 +196,12 @@ class Cluster:
         self.names = tuple(nodes)
         self.network, self.history, self.dict_order = network, history, dict_order
         self.budget = budget or Budget()
+        if network == LASTING and self.budget.in_flight_max:
+            raise ValueError(
+                error_text('in_flight_max needs another network, because "lasting" keeps every message in flight')
+            )
+        self._in_flight_max = self.budget.in_flight_max or sys.maxsize
+        self._must = MUST | {RESTART} if self.budget.restarts == "eventually" else MUST
         self.clients = tuple(with_real_calls(client, nodes.values()) for client in clients)
         hosts: dict[Any, Stepper] = {}
         self.steppers = [
@@ -335,7 +358,7 @@ class Cluster:
             if table[local].up:
                 yield local, what
         for node, local in enumerate(locals_):
-            for timer in table[local].timers if left[3] else ():
+            for timer in table[local].timers if left[3] and len(flying) < self._in_flight_max else ():
                 yield local, self._input(node, "timer", timer)
             if not table[local].up and self._may_restart(local):
                 yield local, self._input(node, "start", "disk")
@@ -357,7 +380,7 @@ class Cluster:
 
     def _may_restart(self, local: int) -> bool:
         now = self.local(local)
-        return self.budget.restarts and self.budget.crashes > 0 and not now.up and not now.failed
+        return bool(self.budget.restarts) and self.budget.crashes > 0 and not now.up and not now.failed
 
     # The model
 
@@ -391,6 +414,8 @@ class Cluster:
         budget = {CRASH: "crashes", LOSE: "losses", AGAIN: "duplicates"}.get(wanted[0]) if wanted else None
         if budget and sum(step[0] == wanted[0] for step in self.prefix) == getattr(self.budget, budget):
             raise ValueError(f"{problem}; it needs a larger budget than {budget}={getattr(self.budget, budget)}")
+        if wanted and wanted[0] == FIRE and (bound := self._timer_bound(self.begun)):
+            raise ValueError(f"{problem}; it needs a larger budget than {bound}={getattr(self.budget, bound)}")
         raise ValueError(f"{problem}; possible steps: {first}")
 
     def passed(self) -> list[State]:
@@ -400,7 +425,7 @@ class Cluster:
         return [self.begun]
 
     def must(self, action: Action) -> bool:
-        return action[0] in MUST
+        return action[0] in self._must
 
     def successors(self, state: State) -> list[tuple[Action, State]]:
         if self._ask_ahead and state not in self._prepared:
@@ -444,7 +469,7 @@ class Cluster:
             if table[locals_[node]].up:
                 after = moved(state, what, not lasting)
                 found.append(((DELIVER, source, self.names[node], message), after))
-        if left[3]:
+        if left[3] and len(flying) < self._in_flight_max:
             spent = _spend(state, 3)
             for node, local in enumerate(locals_):
                 for timer in table[local].timers:
@@ -625,6 +650,48 @@ class Cluster:
     def _is_busy(self, action: Action) -> bool:
         """Whether a step that changes nothing counts as a loop. A lasting network always redelivers old messages."""
         return action[0] == FIRE or (action[0] == DELIVER and self.network != LASTING)
+
+    # Bounds
+
+    def _timer_bound(self, state: State) -> str:
+        """The name of the option that keeps this state's timers from firing, or "" if no timer is held back."""
+        locals_, flying, left, _desks, _answers = state
+        if left[3] and len(flying) < self._in_flight_max:
+            return ""
+        if not any(self.local(local).timers for local in locals_):
+            return ""
+        return "in_flight_max" if left[3] else "timers"
+
+    def _left_down(self, state: State) -> list[str]:
+        """The crashed nodes that could restart, but don't have to."""
+        if self.budget.restarts is not True:
+            return []
+        return [name for name, local in zip(self.names, state[0], strict=True) if self._may_restart(local)]
+
+    def _piles_up(self, state: State) -> bool:
+        """Whether copies of a message are piling up in a way that `in_flight_max` could stop."""
+        if self.budget.in_flight_max or not self._timers_set(state):
+            return False
+        return max(Counter(state[1]).values(), default=0) >= _COPIES_IN_A_PILE
+
+    def _stated_budget(self) -> str:
+        """A sentence with the budget at the start of the search, in the form of `explore`'s arguments, or ""."""
+        losses, duplicates, crashes, timers, empty_disks = self.begun[2]
+        faults = {"losses": losses, "duplicates": duplicates, "crashes": crashes, "empty_disks": empty_disks}
+        options = [f"{name}={count}" for name, count in faults.items() if count]
+        if crashes and self.budget.crashable is not None:
+            options.append(f"crashable={[name for name in self.names if name in self.budget.crashable]}")
+        if self.budget.crashes and self.budget.restarts is not True:
+            options.append('restarts="eventually"' if self.budget.restarts else "restarts=False")
+        if self.budget.timers is not None:
+            options.append(f"timers={timers}")
+        if self.budget.in_flight_max:
+            options.append(f"in_flight_max={self.budget.in_flight_max}")
+        if not options:
+            return ""
+        if self.prefix:
+            return msg("Remaining budget: {options}.", options=", ".join(options))
+        return msg("Budget: {options}.", options=", ".join(options))
 
     # Symmetry
 

@@ -26,6 +26,7 @@ from faultlab.sim.cluster import (
     UNORDERED,
     Budget,
     Cluster,
+    Restarts,
     Stepper,
 )
 from faultlab.sim.error_text import error_text
@@ -72,6 +73,12 @@ class Exploration(Result):
         return inconclusive(self.suspicions[0]) if self.suspicions else super().ok
 
     @property
+    def summary(self) -> str:
+        """As for `Result`, and the budget, because the findings hold only within it."""
+        budget = self.cluster._stated_budget() if self.cluster else ""
+        return joined(filter(None, [super().summary, budget]), " ")
+
+    @property
     def handled(self) -> int:
         """How many handlers were run; everything else was looked up."""
         return self.cluster.handled if self.cluster else 0
@@ -83,11 +90,12 @@ class Exploration(Result):
 
     def trace(self, name: str = "") -> Trace:
         """The schedule that decides a property, with what all properties came to on it. Without a name: that of the
-        first violated property. A livelock's trace has the path to the loop, then one round of it between two notes.
-        For a property that raised, it's the path to that state. ValueError if there is no such schedule."""
+        first violated property, or else a run that a bound cut short. A livelock's trace has the path to the loop, then
+        one round of it between two notes. For a property that raised, it's the path to that state. ValueError if there
+        is no such schedule."""
         paths = self.paths | self._error_paths
         if not name:
-            name = next((f.name for f in self.findings if f.status == VIOLATED and f.name in self.paths), "")
+            name = next(iter(self._with_runs(VIOLATED) + self._with_runs(OPEN)), "")
         if name not in paths:
             known = ", ".join(paths) or msg("none")
             what = msg("the search found no counterexample")
@@ -95,10 +103,10 @@ class Exploration(Result):
                 what = msg("the search found no trace for {name}", name=repr(name))
             raise ValueError(error_text("{what}; properties that have a trace: {known}", what=what, known=known))
         chosen = next(f for f in self.findings if f.name == name)
-        if name not in self.loops:
+        if name not in self.loops and chosen.status != OPEN:
             finished = chosen.kind == EVENTUALLY and chosen.status == VIOLATED
             return self._judged(self.cluster.trace(paths[name], name), finished)
-        trace, start = self.cluster._loop_trace(paths[name], self.loops[name], name)
+        trace, start = self.cluster._loop_trace(paths[name], self.loops.get(name, []), name)
         findings = self._judged(trace, finished=False).findings
         return trace.with_findings(*(replace(chosen, event=start) if f.name == name else f for f in findings))
 
@@ -136,8 +144,9 @@ def explore(
     duplicates: int = 0,
     crashes: int = 0,
     timers: int | None = None,
+    in_flight_max: int | None = None,
     empty_disks: int = 0,
-    restarts: bool = True,
+    restarts: Restarts = True,
     crashable: Iterable[str] | None = None,
     network: str = UNORDERED,
     clients: Iterable[Client] = (),
@@ -164,7 +173,7 @@ def explore(
     arguments.check_nodes(nodes)
     may_crash = arguments.crashable_nodes(crashable, nodes, crashes)
     arguments.check_crash_options(crashes, crashable=may_crash, empty_disks=empty_disks)
-    budget = Budget(losses, duplicates, crashes, timers, empty_disks, restarts, may_crash)
+    budget = Budget(losses, duplicates, crashes, timers, empty_disks, restarts, may_crash, in_flight_max)
     limits = replace(bounds or Bounds(), **({} if depth_max is None else {"depth_max": depth_max}))
     no_failure = _ignoring_messages(always(NO_FAILURE, lambda s: s.failure or True))
     every = (*arguments.listed_properties(properties), no_failure)
@@ -220,8 +229,7 @@ def _with_typos(result: Exploration, typos: Sequence[Typo]) -> Exploration:
 
 def _replays_in_order(cluster: Cluster, result: Result) -> bool:
     """Whether every counterexample leads to the same state when dicts keep their insertion order."""
-    violated = [f.name for f in result.findings if f.status == VIOLATED and f.name in result.paths]
-    paths = [result.paths[name] + result.loops.get(name, []) for name in violated]
+    paths = [result.paths[name] + result.loops.get(name, []) for name in result._with_runs(VIOLATED)]
     if not paths or any("endless" in moved.outcome for moved in cluster.moves.values()):
         return True
     return all(map(cluster.replays_in_order, paths))

@@ -25,6 +25,11 @@ EVENTS_MAX = 60
 OPERATIONS_MAX = 30
 STATE_CHARS_MAX = 100
 STATUSES_WORST_FIRST = (VIOLATED, ERROR, OPEN, OK)
+RUN_TITLES = {
+    VIOLATED: "Counterexample",
+    ERROR: "Steps to the state in which it raised",
+    OPEN: "The run in which the timer is held back",
+}
 
 _T = TypeVar("_T")
 
@@ -77,7 +82,7 @@ def _counterexample(result: Exploration, finding: Finding) -> Iterator[str]:
     if path is None or result.cluster is None:
         return
     trace = result.trace(finding.name)
-    title = "Steps to the state in which it raised" if finding.status == ERROR else "Counterexample"
+    title = RUN_TITLES[finding.status]
     events = _format_events(trace, end=len(trace), expression=f"result.trace({finding.name!r})")
     yield f"{title}:\n{events}"
     if not path:
@@ -93,6 +98,7 @@ def _inconclusive_search(result: Exploration, findings: Sequence[Finding]) -> It
         yield f"The search is inconclusive: {result.suspicions[0]}"
     elif result.exhausted:
         yield _headline(findings[0])
+        yield from _counterexample(result, findings[0])
     else:
         yield f"The search is inconclusive: {result.stopped}"
         yield (

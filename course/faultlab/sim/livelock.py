@@ -7,6 +7,9 @@ taking the action, by disabling it, or, for a timer, by restarting it.
 A run can stay in a strongly connected component forever, and take each of its edges again and again. So a component has
 a fair loop exactly if, for any one of its states, each obligation is met on some edge of the component.
 
+A timer stays an obligation while a bound (`timers` or `in_flight_max`) holds it back. So a counterexample is fair in
+the system without the bound too, and a loop that only the bound keeps going leaves the property open.
+
 Sources: Tarjan, "Depth-First Search and Linear Graph Algorithms", 1972; weak fairness is the WF of TLA+.
 """
 
@@ -72,8 +75,8 @@ class Component:
     These are real states, not the representatives of a search with symmetry. Among representatives, one node's step can
     pass for another's, which would hide that the other node is starved.
 
-    `fair` is whether a loop can meet every obligation that's enabled in `start`. `blocked` has the obligations that
-    no edge meets. If `fair`, these are timers that are set, but can't fire because the budget is spent."""
+    `blocked` has the obligations that no edge meets, and `fair` is whether none of them is ever enabled. If `fair`,
+    they're timers that a bound holds back in every one of these states."""
 
     def __init__(self, model: Any, start: Hashable, inside: Callable[[Hashable], bool]) -> None:
         self.start = start
@@ -98,8 +101,8 @@ class Component:
                 meets = disabled | {as_obligation(action)} | timers_restarted(state, action)
                 self._edges[state].append(Edge(action, after, meets & obligations))
         self._met = {met for edges in self._edges.values() for edge in edges for met in edge.meets}
-        self.fair = enabled[start] <= self._met
         self.blocked = obligations - self._met
+        self.fair = all(map(self.blocked.isdisjoint, enabled.values()))
 
     def loop(self) -> list[Any]:
         """Return the actions of a loop from `start` that meets the obligations. It may not be the shortest one."""
@@ -143,15 +146,38 @@ def needs_fairness() -> str:
     return msg("some runs could loop forever, so this assumes weak fairness: {fairness}", fairness=_FAIRNESS)
 
 
-def needs_timers() -> str:
+def held_loop(bound: str) -> str:
     return msg(
-        "possible livelock: a run can loop forever, but only while a timer is waiting that the budget doesn't allow "
-        "to fire; raise timers, or pass timers=None"
+        "possible livelock: a run can loop forever, but only while the {bound} limit holds back a timer; {advice}",
+        bound=bound,
+        advice=_advice(bound),
     )
 
 
-def out_of_timers() -> str:
+def held_run(bound: str) -> str:
     return msg(
-        "the run ended without satisfying the property, but a timer was still set when the budget ran out; if this is "
-        "a retry, raise timers and search again"
+        "a run stopped before satisfying the property, because the {bound} limit held back a timer; {advice}",
+        bound=bound,
+        advice=_advice(bound),
+    )
+
+
+def held_search(bound: str) -> str:
+    return msg(
+        "no state within the budget satisfies it, but the {bound} limit held back a timer; {advice}",
+        bound=bound,
+        advice=_advice(bound),
+    )
+
+
+def _advice(bound: str) -> str:
+    if bound == "timers":
+        return msg("raise timers, or if the nodes retry forever, replace it with in_flight_max=2")
+    return msg("raise in_flight_max")
+
+
+def never_restarts(node: str) -> str:
+    return msg(
+        'in this run, {node} crashes and never restarts; if nodes always come back, pass restarts="eventually"',
+        node=node,
     )

@@ -16,6 +16,9 @@ A model is a set of initial states and a function from a state to its successors
    (`sim/livelock.py`). 1 and 2 look for such loops among the states they've expanded; 3 doesn't.
 7. A state in which a predicate is inconclusive (`sim/properties.py`, rule 5) decides nothing, and the property stays
    open even if the search is exhausted, unless another state decides it.
+8. A bound that holds back a timer (`sim/cluster.py`) never causes a violation. If it stops a run before an `eventually`
+   has held, or may have kept the search from a `sometimes`, the property is open, unless another run decides it.
+   In a check, `timers` is a deadline instead: the learner's nodes have to succeed within that many timeouts.
 
 Source: the classic explicit-state search (Holzmann, "The SPIN Model Checker", 2003); the three kinds of properties are
 those of stateright.
@@ -34,7 +37,16 @@ from typing import Any, Protocol
 from faultlab.sim.container_memory import nearly_full_limit_mib
 from faultlab.sim.countdown import countdown
 from faultlab.sim.error_text import error_text
-from faultlab.sim.livelock import Component, components, livelock, needs_fairness, needs_timers, out_of_timers
+from faultlab.sim.livelock import (
+    Component,
+    components,
+    held_loop,
+    held_run,
+    held_search,
+    livelock,
+    needs_fairness,
+    never_restarts,
+)
 from faultlab.sim.messages import joined, msg, nmsg
 from faultlab.sim.properties import (
     ALWAYS,
@@ -59,6 +71,7 @@ _MEMORY_CHECK_S = 0.05  # reading the memory usage costs more than a level of a 
 _STATES_AFTER_ERROR = 5_000
 # HELD includes MAYBE_HELD, so `|` keeps the stronger of the two along a run.
 MAYBE_HELD, HELD = 0b01, 0b11
+RUN_ENDED = msg("the run ended without ever satisfying the property")
 
 
 class Model(Protocol):
@@ -106,7 +119,8 @@ class Result:
     """What a search came to. `generated` counts transitions, the initial states among them (as TLC does); `depth` is
     the number of states on the longest of the shortest ways (TLC's depth). `paths` maps the name of a decided property
     to the schedule that decides it: a counterexample, or for `sometimes` a witness. If an `eventually` fails in a
-    livelock, its path leads to the loop, and `loops` has the steps that then repeat."""
+    livelock, its path leads to the loop, and `loops` has the steps that then repeat. If it's open because of rule 8,
+    its path is the run that the bound stopped."""
 
     states: int = 0
     generated: int = 0
@@ -119,6 +133,8 @@ class Result:
     loops: dict[str, list[Action]] = field(default_factory=dict, kw_only=True)
     # Where predicates raised. These stay out of `paths`, because they aren't counterexamples.
     _error_paths: dict[str, list[Action]] = field(default_factory=dict, kw_only=True)
+    # What to do about the limit that stopped the search, as a sentence.
+    _advice: str = field(default="", kw_only=True)
 
     @property
     def ok(self) -> bool:
@@ -132,6 +148,10 @@ class Result:
 
     def __bool__(self) -> bool:
         return self.ok
+
+    def _with_runs(self, status: str) -> list[str]:
+        """The names of the properties that have this status and a run that shows why."""
+        return [f.name for f in self.findings if f.status == status and f.name in self.paths]
 
     @property
     def summary(self) -> str:
@@ -148,7 +168,7 @@ class Result:
             extent = msg("The search was exhaustive: it covered every state that the budget allows.")
         else:
             extent = msg("The search wasn't exhaustive: {why}.", why=self.stopped)
-        return joined([size, extent], " ")
+        return joined(filter(None, [size, extent, self._advice]), " ")
 
     def __str__(self) -> str:
         lines = [self.summary]
@@ -175,6 +195,7 @@ class _Book:
         self.all_held = (1 << 2 * len(self.eventually)) - 1
         self.decided: dict[str, tuple[str, str, Any]] = {}
         self.enough = False
+        self.limit_reached = ""  # the option whose limit stopped the search
         self.begun = self._next_memory_check = time.monotonic()
         self._left_s = countdown(self.bounds.seconds_max)
         self._initial_memory_mib = memory_mib()
@@ -184,6 +205,8 @@ class _Book:
         self._unproved: set[str] = set()
         # The properties that a run can avoid forever, but only unfairly.
         self.need_fairness: set[str] = set()
+        # By name: why a bound leaves a property open (rule 8), and the end of the run that it stopped, if there is one.
+        self._held_back: dict[str, tuple[str, Any]] = {}
         # Most states differ only in the messages in flight. If no property reads those, one look covers them all.
         can_skip = all(isinstance(p, _IgnoresMessages) for p, _evaluator in self.single)
         self._without_messages = getattr(model, "_without_messages", None) if can_skip else None
@@ -251,22 +274,34 @@ class _Book:
                 failing.append(p)
         return failing
 
-    def end_of_run(self, bits: int, node: Any) -> None:
-        """A run may end here."""
+    def end_of_run(self, state: State, bits: int, node: Any) -> None:
+        """A run may end here, or a bound keeps it from going on."""
         for p in self.failing(bits):
-            self.decide(p, VIOLATED, msg("the run ended without ever satisfying the property"), node)
+            if not (bound := _stopping_bound(self.model, state)):
+                self.decide(p, VIOLATED, RUN_ENDED, node)
+            elif p.name not in self._held_back:
+                self._held_back[p.name] = (held_run(bound), node)
+
+    def end_of_search(self, states: Iterable[State]) -> None:
+        """These are all the states within the bounds, but a `sometimes` may hold beyond them."""
+        unreached = [p for p in self.properties if p.kind == SOMETIMES and p.name not in self.decided]
+        bounds = (_stopping_bound(self.model, state) for state in states)
+        if unreached and (bound := next(filter(None, bounds), "")):
+            self._held_back |= {p.name: (held_search(bound), None) for p in unreached}
 
     def out_of_bounds(self, states: int) -> str:
         """Why the search must stop now, or ""."""
         if self.stop_early and states > _STATES_AFTER_ERROR and any(e.broken for _p, e in self._evaluators):
             return _answered({ERROR})
         if states > self.bounds.states_max:
+            self.limit_reached = "Bounds.states_max"
             return nmsg(
                 "the model checker reached its limit of {n} state",
                 "the model checker reached its limit of {n} states",
                 self.bounds.states_max,
             )
         if self._left_s() < 0:
+            self.limit_reached = "Bounds.seconds_max"
             return msg("the model checker reached its time limit of {seconds} s", seconds=self.bounds.seconds_max)
         return self.out_of_memory()
 
@@ -277,6 +312,7 @@ class _Book:
         self._next_memory_check = time.monotonic() + _MEMORY_CHECK_S
         used_mib = memory_mib()
         if used_mib > self.bounds.memory_mib_max:
+            self.limit_reached = "Bounds.memory_mib_max"
             return msg("the model checker reached its memory limit of {mib} MiB", mib=self.bounds.memory_mib_max)
         # A large search needs room to resize its tables and to look for livelocks afterward.
         needed_mib = max(0.0, used_mib - self._initial_memory_mib) / 2
@@ -304,6 +340,8 @@ class _Book:
                     result._error_paths[p.name] = path_of(evaluator.where)
         if not result.exhausted and not result.stopped:
             result.stopped = _answered({status for status, _because, _node in verdicts.values()})
+        if self.limit_reached and not result._advice:
+            result._advice = msg("To search further, raise {option}.", option=self.limit_reached)
         findings = []
         for p in self.properties:
             status, because, node = verdicts[p.name]
@@ -316,9 +354,11 @@ class _Book:
         result.seconds = time.monotonic() - self.begun
         return result
 
-    def _undecided(self, p: Property, exhausted: bool) -> tuple[str, str, None]:
+    def _undecided(self, p: Property, exhausted: bool) -> tuple[str, str, Any]:
         if p.name in self._unproved:
             return OPEN, self._doubts[p.name], None
+        if p.name in self._held_back:
+            return OPEN, *self._held_back[p.name]
         if not exhausted:
             return OPEN, "", None
         if p.kind == SOMETIMES:
@@ -347,6 +387,17 @@ def _depth_limit(steps: int) -> str:
         "the model checker reached its depth limit of {n} steps",
         steps,
     )
+
+
+def _timer_bound(model: Any, state: State) -> str:
+    """The name of the bound that holds back this state's timers, or "". Only a `Cluster` has such bounds."""
+    return model._timer_bound(state) if hasattr(model, "_timer_bound") else ""
+
+
+def _stopping_bound(model: Model, state: State) -> str:
+    """Rule 8: the name of the bound that excuses a lack of progress in this state, or ""."""
+    bound = _timer_bound(model, state)
+    return "" if bound == "timers" and in_check.get() else bound
 
 
 def memory_mib() -> float:
@@ -423,7 +474,7 @@ class _Graph:
         if waiting:
             self.edges[index] = edges
             if may_end:
-                self._book.end_of_run(bits, index)
+                self._book.end_of_run(state, bits, index)
         return count
 
     def component(self, model: Model, members: set[int], start: State) -> Component:
@@ -458,7 +509,7 @@ def breadth_first(
             level_end = len(graph.states)
             result.depth += 1
         if limits.depth_max is not None and result.depth > limits.depth_max:
-            result.stopped = _depth_limit(limits.depth_max)
+            result.stopped, book.limit_reached = _depth_limit(limits.depth_max), "depth_max"
             break
         if stopped := book.out_of_bounds(len(graph.states)):
             result.stopped = stopped
@@ -517,7 +568,7 @@ def guided(
         rank(first)
     result.depth = max(depths, default=0)
     if too_deep and not (book.enough or result.stopped):
-        result.stopped = _depth_limit(limits.depth_max)
+        result.stopped, book.limit_reached = _depth_limit(limits.depth_max), "depth_max"
     return _finish(model, book, graph, result, expanded == len(graph.states), shorten_paths=True)
 
 
@@ -526,6 +577,10 @@ def _finish(
 ) -> Result:
     result.states = len(graph.states)
     result.exhausted = exhausted
+    if exhausted:
+        book.end_of_search(graph.states)
+    elif result.stopped and hasattr(model, "_piles_up") and any(map(model._piles_up, graph.states[-CHUNK:])):
+        result._advice = msg("Copies of a message keep piling up. If they're retries, pass in_flight_max=2.")
     if exhausted or not book.enough:
         _find_livelocks(model, book, graph, result)
     _explain_in_real_states(model, book, graph)
@@ -560,9 +615,11 @@ def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) ->
             loop = result.loops[name] = component.loop()
         except LookupError as error:
             raise BrokenSymmetry("a loop among states that the model calls the same doesn't close") from error
-        book.decided[name] = (status, livelock(len(loop)) if status == VIOLATED else needs_timers(), min(members))
+        because = livelock(len(loop)) if status == VIOLATED else held_loop(_timer_bound(model, start))
+        book.decided[name] = (status, because, min(members))
 
-    for members in sorted(components(graph.edges), key=min):
+    candidates = sorted(components(graph.edges), key=min)
+    for members in candidates:  # the list grows as it's read
         first = min(members)
         waiting = book.waiting(graph.bits[first])  # bits are never cleared, so they're the same all around a loop
         if not waiting:
@@ -570,6 +627,10 @@ def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) ->
         component = graph.component(model, members, graph.states[first])
         if not component.fair:
             book.need_fairness.update(p.name for p in waiting)
+            # A timer that can fire somewhere in the component may still be held back all the way around a smaller loop.
+            held = {index: graph.edges[index] for index in members if _timer_bound(model, graph.states[index])}
+            if len(held) < len(members):
+                candidates += components(held)
             continue
         for p in book.failing(graph.bits[first]):
             if component.blocked:
@@ -582,17 +643,19 @@ def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) ->
 
 
 def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) -> Result:
-    """Shorten the paths (rule 4), and show the loop where a run doesn't end but repeats steps that change nothing."""
+    """Shorten the paths (rule 4), show the loop where a run doesn't end but repeats steps that change nothing, and
+    point out a node that stays down."""
     findings = []
     for p, finding in zip(book.properties, result.findings, strict=True):
-        if p.name in result.paths and p.name not in result.loops:
+        if p.name in result.paths and p.name not in result.loops and finding.status != OPEN:
             if shorten_paths:
                 result.paths[p.name] = shorten(model, result.paths[p.name], p)
             if p.kind == EVENTUALLY and (loop := _busy_loop(model, result.paths[p.name])):
                 result.loops[p.name] = loop
                 finding = replace(finding, because=livelock(len(loop)))
-            elif p.kind == EVENTUALLY and _ends_with_a_timer_set(model, result.paths[p.name]):
-                finding = replace(finding, because=out_of_timers())
+        if p.kind == EVENTUALLY and p.name in result.paths and (down := _left_down(model, result.paths[p.name])):
+            reasons = [] if finding.because == RUN_ENDED else [finding.because]
+            finding = replace(finding, because=joined([*reasons, never_restarts(down[0])], "; "))
         findings.append(finding)
     result.findings = tuple(findings)
     return result
@@ -605,9 +668,11 @@ def _last_state(model: Any, actions: Sequence[Action]) -> State:
     return last
 
 
-def _ends_with_a_timer_set(model: Any, actions: Sequence[Action]) -> bool:
-    # A check sets its own budget, so its learner couldn't follow the advice to raise it.
-    return hasattr(model, "_timers_set") and not in_check.get() and bool(model._timers_set(_last_state(model, actions)))
+def _left_down(model: Any, actions: Sequence[Action]) -> list[str]:
+    # A check sets its own budget, so its learner couldn't follow the advice to change it.
+    if in_check.get() or not hasattr(model, "_left_down"):
+        return []
+    return model._left_down(_last_state(model, actions))
 
 
 def _busy_loop(model: Any, actions: Sequence[Action]) -> list[Action]:
@@ -676,7 +741,7 @@ def walks(
             bits = book.held(state, bits, tuple(path)) if book.eventually else 0
             moves = [(a, s) for a, s in model.successors(state) if s != state]
             if not any(model.must(a) for a, _s in moves):
-                book.end_of_run(bits, tuple(path))
+                book.end_of_run(state, bits, tuple(path))
             if book.enough or not moves or len(path) == steps_max:
                 break
             action, state = draw.choice(moves)
@@ -751,7 +816,7 @@ def _decides(model: Model, actions: Sequence[Action], p: Property) -> bool:
     if p.kind == EVENTUALLY:
         last = states[-1]
         over = not any(model.must(a) for a, after in model.successors(last) if after != last)
-        return over and all(answer is False for answer in holds)
+        return over and not _stopping_bound(model, last) and all(answer is False for answer in holds)
     return False in holds if p.kind == ALWAYS else any(holds)
 
 

@@ -17,7 +17,7 @@ from faultlab.sim.explore import warnings_of
 from faultlab.sim.handler_errors import with_location
 from faultlab.sim.properties import ALWAYS, EVENTUALLY, OK, OPEN, SOMETIMES, VIOLATED
 from faultlab.sim.property_errors import ERROR
-from faultlab.sim.search import Result
+from faultlab.sim.search import RUN_ENDED, Result
 from faultlab.sim.trace import Finding
 from faultlab.wording import said
 
@@ -100,8 +100,7 @@ class ResultCard:
         if found.name in self.result.loops:
             return self._describe_loop(found)
         sentences = [_(MEANINGS[found.kind, found.status])]
-        # For a violated `eventually`, the reason would only repeat the meaning.
-        if found.because and (found.kind, found.status) != (EVENTUALLY, VIOLATED):
+        if found.because and found.because != RUN_ENDED:  # that reason would only repeat the meaning
             reason = said(found.because)
             errors = getattr(self.result, "errors", None)
             if found.name == NO_FAILURE and errors:
@@ -126,13 +125,14 @@ class ResultCard:
         result = self.result
         if not hasattr(result, "trace"):
             return None
-        violated = [f.name for f in result.findings if f.status == VIOLATED and f.name in result.paths]
+        violated = result._with_runs(VIOLATED)
         if violated and said(violated[0]) != violated[0]:
             # The card shows this property by its title, so its name would look like another property.
             return _("To step through the counterexample, run:"), f"trace_panel({self.name}.trace())"
         for instruction, names in (
             (_("To step through the counterexample, run:"), violated),
             (_("To step through the loop, run:"), result.loops),
+            (_("To step through the run that the bound stopped, run:"), result._with_runs(OPEN)),
             (_("To see the state that caused the error, run:"), result._error_paths),
         ):
             if names:

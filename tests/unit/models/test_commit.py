@@ -32,7 +32,7 @@ from faultlab.models.paxos_commit import machines as paxos_machines
 from faultlab.sim.explore import explore
 from faultlab.sim.faults import crash, drop, random_faults, restart
 from faultlab.sim.latency import Constant, Uniform
-from faultlab.sim.properties import OK, VIOLATED, always, eventually, judge, snapshots
+from faultlab.sim.properties import OK, OPEN, VIOLATED, always, eventually, judge, snapshots
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.search import breadth_first, play
 from faultlab.sim.world import simulate
@@ -418,7 +418,7 @@ def test_paxos_commit_blocks_when_more_than_f_acceptors_are_gone():
         restarts=False,
         audit=False,
     )
-    assert status(result, EVERYONE_DECIDES.name) == VIOLATED
+    assert status(result, EVERYONE_DECIDES.name) == OPEN  # the RMs would keep asking, with ever higher ballots
     assert last_states(result.trace(), 2) == everywhere(PREPARED, 2)
 
 

@@ -53,7 +53,7 @@ from faultlab.sim.explore import explore
 from faultlab.sim.faults import crash, delay, drop, partition, random_faults, restart
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Node
-from faultlab.sim.properties import OK, VIOLATED, NodeView, Snapshot, judge, sometimes
+from faultlab.sim.properties import OK, OPEN, VIOLATED, NodeView, Snapshot, judge, sometimes
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.world import simulate
 from tests.paxos_runs import ADOPTED, ALONE, DUEL, DUEL_MENDED, LATENCY_S, LOST_PROMISE, PRESETS, RESTARTED, STEADY
@@ -680,7 +680,7 @@ def test_an_acceptor_that_never_changes_its_mind_breaks_no_promise_and_is_caught
                 super().phase_2b(ctx, proposer, ballot, value)
 
     changes = sometimes("a1 changes its mind", lambda s: s["a1"].accepted_value == "y")
-    for acceptor, expected in ((Acceptor, OK), (AcceptsOneValueOnly, VIOLATED)):
+    for acceptor, expected in ((Acceptor, OK), (AcceptsOneValueOnly, OPEN)):
         nodes = paxos(3, acceptor=partial(acceptor, nacks=False))
         prefix, asking = STAGES[REPORTED].prefix, STAGES[REPORTED].clients
         options = {"network": "lasting", "clients": asking, "prefix": prefix, "timers": 0, "audit": False}

@@ -68,6 +68,7 @@ from faultlab.sim.host import Host
 from faultlab.sim.latency import Uniform
 from faultlab.sim.node import Context
 from faultlab.sim.properties import OK, VIOLATED, always, judge, sometimes
+from faultlab.sim.property_errors import checking
 from faultlab.sim.scenario import Client, Network
 from faultlab.sim.search import Bounds
 from faultlab.sim.world import simulate
@@ -83,7 +84,8 @@ def cluster(kind=Raft, count=3):
 
 
 def searched(nodes, properties=None, **more):
-    return explore(nodes, safety() if properties is None else properties, bounds=BOUNDS, audit=False, **more)
+    with checking():  # as in the exercise, the nodes have to succeed within the budget of timers
+        return explore(nodes, safety() if properties is None else properties, bounds=BOUNDS, audit=False, **more)
 
 
 # Mistakes, each in one rule

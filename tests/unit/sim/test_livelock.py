@@ -168,24 +168,3 @@ def test_the_components_are_those_of_networkx(edges):
     graph = nx.DiGraph(edges)
     cyclic = [c for c in nx.strongly_connected_components(graph) if graph.subgraph(c).number_of_edges()]
     assert sorted(components(edges), key=min) == sorted(cyclic, key=min)
-
-
-class Retries(Node):
-    def on_start(self, ctx):
-        self.done = False
-        if ctx.name == "A":
-            self.on_timer(ctx, "retry")
-
-    def on_timer(self, ctx, timer):
-        ctx.send("B", "request")
-        ctx.set_timer("retry", 1)
-
-    def on_message(self, ctx, sender, message):
-        self.done = True
-
-
-@pytest.mark.slow
-def test_a_run_that_only_ran_out_of_timers_says_so():
-    nodes = {"A": Retries, "B": Retries}
-    assert "raise timers" in explore(nodes, [DONE], timers=1, losses=2).findings[0].because
-    assert explore(nodes, [DONE], timers=2, losses=2)

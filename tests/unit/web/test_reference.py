@@ -18,7 +18,10 @@ from web.tools import SiteError
 RST_BLOCK = re.compile(r"^\.\. code-block:: (python|text)\n(?:   :class: output\n)?\n((?:(?:   .*)?\n)+)", re.MULTILINE)
 MARKDOWN_BLOCK = re.compile(r"^```(python|text)\n(.*?)^```", re.DOTALL | re.MULTILINE)
 # The guide has a test of its own, because its examples run under pytest.
-PAGES = [*sorted(api_reference.SOURCES.glob("*.rst")), api_reference.SOURCES / "index.md"]
+PAGES = [
+    *sorted(api_reference.SOURCES.glob("*.rst")),
+    *(api_reference.SOURCES / name for name in ("index.md", "outbox.md")),
+]
 # These must give each parameter its own description, rather than mention it in passing.
 ENTRY_POINTS = [
     "faultlab.sim.simulate",
