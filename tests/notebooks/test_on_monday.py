@@ -12,7 +12,7 @@ HEADINGS = {"en": "On Monday", "ru": "Что сделать в понедель�
 TOOL_LINK = re.compile(r"\]\((\.\./\.\./docs/|on-call\.ipynb)")
 
 
-@pytest.mark.parametrize("chapter", [chapter for chapter in CHAPTERS if chapter != "3.2-resilience"])
+@pytest.mark.parametrize("chapter", CHAPTERS)
 @pytest.mark.parametrize("language", build.LANGUAGES)
 def test_on_monday_links_to_one_of_the_courses_tools(chapter, language):
     text = "\n".join(cell.source for cell in required(chapter, language) if cell.cell_type == "markdown")
