@@ -750,10 +750,6 @@ def simulate(
     world = World(nodes, scenario, states=states).run()
     trace = world.trace(title)
     warn(trace.errors)
-    if trace.stopped:
-        # The trace is false, but its `violated` is empty and its history may look fine, so these could pass too.
-        problem = error_text.error_text("{why}; raise events_max or lower until_s", why=trace.stopped)
-        warn_explicit(problem, RuntimeWarning, "<simulate>", 0)
     if not states:
         world._warn_about_state()
     for typo in _handler_typos(trace):

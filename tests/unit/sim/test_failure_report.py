@@ -162,8 +162,7 @@ def test_a_limit_is_not_reported_as_a_violation(limit):
 
 @pytest.mark.parametrize("properties", [[], [always("fine", lambda s: True)]])
 def test_a_run_that_stops_early_is_inconclusive(properties):
-    with pytest.warns(RuntimeWarning, match="raise events_max"):
-        report = report_of(simulate({"B": Ticker}, properties=properties, events_max=5))
+    report = report_of(simulate({"B": Ticker}, properties=properties, events_max=5))
     assert re.match("The run is inconclusive: .* limit of 5", report)
 
 

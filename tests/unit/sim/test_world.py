@@ -877,8 +877,7 @@ def test_a_run_that_would_never_end_is_ended_and_the_trace_says_why():
         def on_message(self, ctx, sender, message):
             ctx.send(ctx.name, message)
 
-    with pytest.warns(RuntimeWarning, match="500 handler calls; raise events_max or lower until_s"):
-        trace = simulate({"A": Busy}, 1.0, events_max=500)
+    trace = simulate({"A": Busy}, 1.0, events_max=500)
     assert trace[-1].kind == "end"
     assert "limit of 500 handler calls" in trace[-1].detail
     world = World({"A": Busy}, Scenario(1.0, events_max=500)).run()
@@ -902,8 +901,7 @@ def test_a_run_that_stops_early_proves_nothing_that_it_has_not_seen():
         always("below 5", lambda s: s["A"].ticks < 5),
         sometimes("reaches 5", lambda s: s["A"].ticks == 5),
     ]
-    with pytest.warns(RuntimeWarning):
-        trace = simulate({"A": Ticks}, 100, events_max=10)
+    trace = simulate({"A": Ticks}, 100, events_max=10)
     assert not trace and not Trace.from_json(trace.to_json()) and "limit of 10 handler calls" in repr(trace)
     findings = judge(trace, properties, finished=True).findings
     assert [finding.status for finding in findings] == ["open", "open", "violated", "ok"]
