@@ -44,7 +44,8 @@ LIST, DEV_LIST = ROOT / "requirements.txt", ROOT / "requirements-dev.txt"
 HUB_LIST = ROOT / "requirements-hub.txt"
 # What students get. The hub's students fetch exercises from the exchange as they're released.
 _PACKAGES = ("autograder", "course/faultlab", "course/faultlab_pytest", "course/faultlab_launcher")
-HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, "course/en", "course/ru")
+_LINKED_DOCS = ("docs/reference", "docs/test-client.md", "docs/test-client.ru.md")  # the chapters link to these
+HUB_FILES = ("pyproject.toml", "README.md", "LICENSE", *_PACKAGES, *_LINKED_DOCS, "course/en", "course/ru")
 STUDENT_FILES = (*HUB_FILES, "exercises")
 # A checkout may still hold an instructor's own answers in the last two, which must not reach students either.
 PRIVATE = ("autograder/calibration/answers", "autograder/right", "autograder/wrong")
@@ -203,7 +204,8 @@ def build_wheel(python: Path, files: tuple[str, ...], into: Path) -> Path:
             if (ROOT / name).is_dir():
                 shutil.copytree(ROOT / name, Path(copy, name), ignore=left_out)
             else:
-                shutil.copy(ROOT / name, copy)
+                Path(copy, name).parent.mkdir(exist_ok=True)
+                shutil.copy(ROOT / name, Path(copy, name))
         command = [python, "-m", "hatchling", "build", "--target", "wheel"]
         done = subprocess.run(command, cwd=copy, capture_output=True, text=True)
         if done.returncode:

@@ -8,6 +8,7 @@ import functools
 import html
 import json
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -119,6 +120,8 @@ def test_the_first_command_lays_the_course_out(reader):
     assert f"work/{NAME}/{NAME}.ipynb" in reader.said
     for path in (ROOT / "course" / "en").glob("*.ipynb"):
         assert (reader.folder / "course" / "en" / path.name).read_bytes() == path.read_bytes()
+        for link in re.findall(r"\(\.\./\.\./(docs/[^)#]+)", path.read_text("utf-8")):
+            assert (reader.folder / link).is_file()
     assert "already exists" in reader.faultlab("fetch", NAME)
 
 

@@ -5,6 +5,7 @@ below it. There, the learner edits the notebooks in place. In a clone, they edit
 instead (`chapters.py`). Either way, `copies.py` has the rules for updates.
 """
 
+import contextlib
 import os
 from pathlib import Path
 
@@ -76,8 +77,19 @@ def ready(root: Path | None = None, with_exercises: bool = True) -> tuple[Path, 
         if not (root / "course").is_dir():
             raise LayoutError(text) from error
         return root, [text]
+    _link_docs(root)
     notes = [_("Set up the course in {folder}.", folder=root)] if is_new else []
     return root, [*notes, *updates]
+
+
+def _link_docs(root: Path) -> None:
+    """Make the chapters' links to `docs/` work, unless the user has something else by that name."""
+    link, docs = root / "docs", material.ROOT / "docs"
+    with contextlib.suppress(OSError):  # The name is taken, or the file system has no symbolic links.
+        # The target changes when the course is reinstalled elsewhere.
+        if link.is_symlink() and link.readlink() != docs and link.readlink().match("material/docs"):
+            link.unlink()
+        link.symlink_to(docs, target_is_directory=True)
 
 
 def update_exercise(root: Path, name: str) -> list[str]:

@@ -35,6 +35,22 @@ def test_an_empty_folder_gets_the_course_as_a_clone_has_it(installed):
     ].read_bytes()
 
 
+def test_the_chapters_links_to_the_docs_work_even_after_a_reinstall(installed):
+    layout.ready()
+    assert (installed / "docs/test-client.md").is_file()
+    (installed / "docs").unlink()
+    (installed / "docs").symlink_to("/old/faultlab/material/docs")
+    layout.ready()
+    assert (installed / "docs/test-client.md").is_file()
+
+
+def test_the_users_own_docs_folder_is_left_alone(installed):
+    layout.ready()
+    (installed / "docs").unlink()
+    (installed / "docs").mkdir()
+    assert layout.ready() == (installed, []) and not list((installed / "docs").iterdir())
+
+
 def test_among_other_things_the_course_gets_a_folder_of_its_own(installed):
     (installed / "letter.txt").touch()
     root, _told = layout.ready()
