@@ -40,6 +40,7 @@ VALUE_CHARS_MAX = 100
 ANSWER_SECONDS_MAX = 20.0  # how long to wait for each extra process
 # One extra seed isn't enough: a two-element set keeps its order under half of all seeds.
 HASH_SEEDS = ("1729", "4104")
+_SHIPPED = "__shipped__"  # the module that runs the nodes' code, which exists only in an extra process
 
 # A node factory, some steps of its nodes, and their outcomes in this process.
 Job = tuple[Any, list[Step], list[Outcome]]
@@ -74,7 +75,8 @@ def audit(cluster: Cluster, sample_max: int = SAMPLE_MAX) -> tuple[list[str], st
         elif hasattr(stepper, "elsewhere"):
             remote.append((stepper, steps))
     # A browser can't start processes, and saying so on every result would tell the learner nothing.
-    if problems or sys.platform == "emscripten":
+    # An extra process mustn't start its own: if the nodes' module searches on import, that would never end.
+    if problems or sys.platform == "emscripten" or _SHIPPED in sys.modules:
         return list(dict.fromkeys(problems)), "", order_matters
     try:
         return _check_hash_seeds(jobs, remote), "", False
@@ -254,7 +256,7 @@ def answer() -> None:
     outcomes = []
     for job in json.load(sys.stdin):
         # A dataclass looks for its module in `sys.modules`.
-        module = sys.modules["__shipped__"] = ModuleType("__shipped__")
+        module = sys.modules[_SHIPPED] = ModuleType(_SHIPPED)
         exec(compile(job["code"], "<shipped>", "exec"), vars(module))
         host = Host(module.shipped_factory)
         steps = [unpack(data, host.classes) for data in job["steps"]]

@@ -237,6 +237,30 @@ def test_honest_nodes_are_left_in_peace_in_this_process():
     assert cluster.suspicions == ()
 
 
+SEARCHES_ON_IMPORT = """
+from pathlib import Path
+from faultlab.sim import Node, explore
+
+class Idle(Node):
+    pass
+
+log = Path(__file__).with_suffix(".log")
+with log.open("a") as file:
+    file.write("x")
+if len(log.read_text()) <= 3:  # so that a regression can't start processes forever
+    result = explore({"A": Idle})
+"""
+
+
+@pytest.mark.slow
+def test_a_module_that_searches_on_import_starts_only_two_processes(tmp_path, monkeypatch):
+    (tmp_path / "searches_on_import.py").write_text(SEARCHES_ON_IMPORT)
+    monkeypatch.syspath_prepend(tmp_path)
+    module = importlib.import_module("searches_on_import")
+    assert module.result and module.result.unchecked == ""
+    assert module.log.read_text() == "xxx"
+
+
 def test_a_class_that_cannot_be_sent_is_told_and_not_taken_for_honest():
     class Local(Ping):
         pass
