@@ -1,6 +1,7 @@
 """The guide's code runs as printed, and its output is what the guide says."""
 
 import re
+from importlib.metadata import distribution
 
 import pytest
 
@@ -47,3 +48,11 @@ def test_the_regression_tests_pass_and_use_the_printed_prefix(failures):
 def test_a_restarted_cache_accepts_an_old_lease(failures):
     restart_then_set = r"cache start again\n.*cache\.lease = 0\n.*cache <- reader  \('set', 'old', 0\)"
     assert re.search(restart_then_set, failures["test_with_a_crash"], re.DOTALL)
+
+
+def test_the_install_commands_are_enough_for_russian(environment, tmp_path):
+    for name in re.search(r"^pip install (\w.*)", GUIDE, re.MULTILINE)[1].split():
+        (tmp_path / name).symlink_to(distribution(name).locate_file(name))
+    code = "import faultlab.sim as s, faultlab; faultlab.use_language('ru'); print(s.explore({'A': s.Node}))"
+    output = environment.run(tmp_path, environment.python, "-c", f"{code}; s.explore({{}}, restarts='always')")
+    assert "1 состояние" in output and "ValueError: restarts принимает" in output

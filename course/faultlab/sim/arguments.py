@@ -2,6 +2,7 @@
 
 import warnings
 from collections.abc import Iterable, Mapping
+from numbers import Integral, Real
 from typing import Any
 
 from faultlab.sim.error_text import error_text
@@ -29,6 +30,23 @@ def check_simulation(until_s: object, network: object) -> None:
             network=repr(network),
         )
         raise TypeError(problem)
+
+
+def check_counts(**counts: object) -> None:
+    """A fractional or negative budget would never run out, so a correct protocol would seem to livelock."""
+    for name, value in counts.items():
+        if not (isinstance(value, Integral) and int(value) >= 0):
+            raise ValueError(
+                error_text("{name} must be a count (an integer, 0 or more); got {value}", name=name, value=repr(value))
+            )
+
+
+def check_limits(**limits: object) -> None:
+    for name, value in limits.items():
+        if not (isinstance(value, Real) and float(value) >= 0):
+            raise ValueError(
+                error_text("{name} must be a number, 0 or more; got {value}", name=name, value=repr(value))
+            )
 
 
 def check_crash_options(crashes: int, **options: object) -> None:

@@ -32,6 +32,7 @@ from functools import lru_cache, partial
 from itertools import chain, permutations, takewhile
 from typing import Any, Literal, Protocol, TypeVar
 
+from faultlab.sim.arguments import check_counts
 from faultlab.sim.error_text import error_text
 from faultlab.sim.handler_typos import Typo, handler_typos
 from faultlab.sim.host import HANDLERS, Host, Outcome, Step
@@ -88,6 +89,9 @@ class Budget:
     in_flight_max: int | None = None
 
     def __post_init__(self) -> None:
+        check_counts(losses=self.losses, duplicates=self.duplicates, crashes=self.crashes, empty_disks=self.empty_disks)
+        if self.timers is not None:
+            check_counts(timers=self.timers)
         if not isinstance(self.restarts, bool) and self.restarts != "eventually":
             value = repr(self.restarts)
             raise ValueError(error_text('restarts must be True, False, or "eventually"; got {value}', value=value))

@@ -11,6 +11,11 @@ from faultlab.sim.messages import Message, msg
 translate: Callable[[str], str] = str
 
 
+def translated(text: str) -> str:
+    """Call the hook that's installed now. Importing `translate` by name could bind the one that it replaces."""
+    return translate(text)
+
+
 def error_text(template: str, /, **values: object) -> Message:
     """Like `msg`, but translated. The result keeps its template, so a trace can still record it in English."""
     message = msg(template, **values)

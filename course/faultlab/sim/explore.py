@@ -121,11 +121,9 @@ class Exploration(Result):
         held = [replace(f, unknown_at=-1) for f in on_the_way if f.kind == EVENTUALLY and f.status == OK]
         return _judge(trace, self.properties, finished, len(staged), held, sound)
 
-    def __str__(self) -> str:
+    def __repr__(self) -> str:
         raised = [f"    {where}" for error in self.errors[:1] if (where := location(error.traceback))]
-        return joined([super().__str__(), *raised, *(joined(["  ⚠ ", text]) for text in warnings_of(self))], "\n")
-
-    __repr__ = __str__
+        return joined([super().__repr__(), *raised, *(joined(["  ⚠ ", text]) for text in warnings_of(self))], "\n")
 
 
 def warnings_of(result: Result) -> list[str]:
@@ -171,9 +169,10 @@ def explore(
     A declared symmetry that turns out not to hold is named among the suspicions, and the search is made without it.
     """
     arguments.check_nodes(nodes)
+    arguments.check_counts(walks=walks, steps_max=steps_max)
     may_crash = arguments.crashable_nodes(crashable, nodes, crashes)
-    arguments.check_crash_options(crashes, crashable=may_crash, empty_disks=empty_disks)
     budget = Budget(losses, duplicates, crashes, timers, empty_disks, restarts, may_crash, in_flight_max)
+    arguments.check_crash_options(crashes, crashable=may_crash, empty_disks=empty_disks)
     limits = replace(bounds or Bounds(), **({} if depth_max is None else {"depth_max": depth_max}))
     no_failure = _ignoring_messages(always(NO_FAILURE, lambda s: s.failure or True))
     every = (*arguments.listed_properties(properties), no_failure)

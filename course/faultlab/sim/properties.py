@@ -55,6 +55,7 @@ from faultlab.sim.property_errors import (
     Watched,
     current,
     in_check,
+    is_raised,
     lookup_error,
     note_miss,
     raised,
@@ -266,6 +267,7 @@ class _RunningNodes(list[NodeView]):
 
 
 Predicate = Callable[[Snapshot], Any]
+_RETURNED_NONE = msg("the predicate returned None; if the property holds here, it must return True")
 
 
 @dataclass(frozen=True)
@@ -315,13 +317,18 @@ def _ignoring_messages(p: Property) -> Property:
 def _meaning(answer: Any) -> tuple[bool, str]:
     """Whether a predicate's answer means that it holds, and the reason if it doesn't."""
     if answer is None:
-        return False, msg("the predicate returned None; if the property holds here, it must return True")
+        return False, _RETURNED_NONE
     if not isinstance(answer, str):
         holds = bool(answer)
         return holds, answer.because if not holds and isinstance(answer, Verdict | Finding) else ""
     if answer in (UNKNOWN, OPEN):  # `verdict.status` stands for its verdict
         return inconclusive(answer), ""
     return (True, "") if answer == OK else (False, answer)
+
+
+def _returned_reason(because: str) -> str:
+    """The predicate's own reason, or "". Until an `eventually` holds, None or a missing key is no mistake to report."""
+    return "" if because == _RETURNED_NONE or is_raised(because) else because
 
 
 def _mistake(answer: Any) -> str:
@@ -502,6 +509,7 @@ def _judge(
     since = _last_handler(trace, min([since, *(f.unknown_at + 1 for f in before if f.unknown_at >= 0)]))
     found = {f.name: f for f in before if 0 <= f.event < since}
     unsure: dict[str, Finding] = {}
+    latest: dict[str, str] = {}  # by name: why the predicate didn't hold the last time
     waiting = set(trace.nodes) - {row[2] for row in trace.rows[:since] if row[1] == "start"}
     handled, course = since, _Course(trace)
     for index in range(since):
@@ -525,9 +533,11 @@ def _judge(
                 found[p.name] = Finding(p.name, p.kind, VIOLATED, sentence, handled)
             elif p.kind != ALWAYS and holds:
                 found[p.name] = Finding(p.name, p.kind, OK, "", handled)
+            else:
+                latest[p.name] = sentence
     typos = [typo for typo in _handler_typos(trace) if typo.matters]
     for p in watched:
-        otherwise = unsure[p.name] if p.name in unsure else _undecided(p, finished, typos, trace.stopped)
+        otherwise = unsure.get(p.name, _undecided(p, finished, typos, trace.stopped, latest.get(p.name, "")))
         found[p.name] = replace(found.get(p.name, otherwise), unknown_at=otherwise.unknown_at)
     for p, evaluator in zip(watched, evaluators, strict=True):
         if error := evaluator.error(found[p.name].status == OK):
@@ -535,12 +545,12 @@ def _judge(
     return trace.with_findings(*(found[p.name] for p in watched))
 
 
-def _undecided(p: Property, finished: bool, typos: Sequence[Typo], stopped: str) -> Finding:
+def _undecided(p: Property, finished: bool, typos: Sequence[Typo], stopped: str, because: str) -> Finding:
     """The finding for a property that no event of a trace has decided."""
     if stopped:
         return Finding(p.name, p.kind, OPEN, stopped)
     if p.kind == EVENTUALLY and finished:
-        return Finding(p.name, p.kind, VIOLATED)
+        return Finding(p.name, p.kind, VIOLATED, _returned_reason(because))
     if typos:
         return Finding(p.name, p.kind, OPEN, typos[0].consequence)
     if p.kind == ALWAYS:

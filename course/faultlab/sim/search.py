@@ -34,9 +34,10 @@ from dataclasses import dataclass, field, replace
 from random import Random
 from typing import Any, Protocol
 
+from faultlab.sim.arguments import check_counts, check_limits
 from faultlab.sim.container_memory import nearly_full_limit_mib
 from faultlab.sim.countdown import countdown
-from faultlab.sim.error_text import error_text
+from faultlab.sim.error_text import error_text, translated
 from faultlab.sim.livelock import (
     Component,
     components,
@@ -57,6 +58,7 @@ from faultlab.sim.properties import (
     VIOLATED,
     Property,
     _IgnoresMessages,
+    _returned_reason,
     distinct,
 )
 from faultlab.sim.property_errors import ERROR, Evaluator, Vocabulary, in_check
@@ -112,6 +114,11 @@ class Bounds:
     depth_max: int | None = None
     seconds_max: float = 60.0
     memory_mib_max: float = 4096.0
+
+    def __post_init__(self) -> None:
+        check_limits(states_max=self.states_max, seconds_max=self.seconds_max, memory_mib_max=self.memory_mib_max)
+        if self.depth_max is not None:
+            check_counts(depth_max=self.depth_max)
 
 
 @dataclass
@@ -171,6 +178,10 @@ class Result:
         return joined(filter(None, [size, extent, self._advice]), " ")
 
     def __str__(self) -> str:
+        return translated(repr(self))
+
+    def __repr__(self) -> str:
+        """In English, like the rest of pytest's report."""
         lines = [self.summary]
         for f in self.findings:
             length = len(self.paths.get(f.name, ())) + len(self.loops.get(f.name, ()))
@@ -178,8 +189,6 @@ class Result:
             reason = [": ", f.because] if f.because else []
             lines.append(joined([f"  {f.kind} {f.name}: {f.status}", *steps, *reason]))
         return joined(lines, "\n")
-
-    __repr__ = __str__
 
 
 class _Book:
@@ -644,7 +653,7 @@ def _find_livelocks(model: Model, book: _Book, graph: _Graph, result: Result) ->
 
 def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) -> Result:
     """Shorten the paths (rule 4), show the loop where a run doesn't end but repeats steps that change nothing, and
-    point out a node that stays down."""
+    explain an `eventually` by the end of its path."""
     findings = []
     for p, finding in zip(book.properties, result.findings, strict=True):
         if p.name in result.paths and p.name not in result.loops and finding.status != OPEN:
@@ -653,9 +662,8 @@ def _polished(model: Model, book: _Book, result: Result, shorten_paths: bool) ->
             if p.kind == EVENTUALLY and (loop := _busy_loop(model, result.paths[p.name])):
                 result.loops[p.name] = loop
                 finding = replace(finding, because=livelock(len(loop)))
-        if p.kind == EVENTUALLY and p.name in result.paths and (down := _left_down(model, result.paths[p.name])):
-            reasons = [] if finding.because == RUN_ENDED else [finding.because]
-            finding = replace(finding, because=joined([*reasons, never_restarts(down[0])], "; "))
+        if p.kind == EVENTUALLY and p.name in result.paths and hasattr(model, "_left_down"):
+            finding = replace(finding, because=_explained(model, p, finding, _last_state(model, result.paths[p.name])))
         findings.append(finding)
     result.findings = tuple(findings)
     return result
@@ -668,11 +676,16 @@ def _last_state(model: Any, actions: Sequence[Action]) -> State:
     return last
 
 
-def _left_down(model: Any, actions: Sequence[Action]) -> list[str]:
+def _explained(model: Any, p: Property, finding: Finding, last: State) -> str:
+    """The predicate's reason in the last state, how the run goes on from there, and whether a node stays down."""
+    reasons = [_returned_reason(p.look(model.snapshot(last))[1])] if finding.status == VIOLATED else []
+    if finding.because != RUN_ENDED:
+        reasons.append(finding.because)
     # A check sets its own budget, so its learner couldn't follow the advice to change it.
-    if in_check.get() or not hasattr(model, "_left_down"):
-        return []
-    return model._left_down(_last_state(model, actions))
+    if not in_check.get() and (down := model._left_down(last)):
+        reasons.append(never_restarts(down[0]))
+    reasons = [reason for reason in reasons if reason]
+    return joined(reasons, "; ") if len(reasons) > 1 else next(iter(reasons), RUN_ENDED)
 
 
 def _busy_loop(model: Any, actions: Sequence[Action]) -> list[Action]:

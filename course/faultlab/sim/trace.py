@@ -515,11 +515,12 @@ def _line(event: Event, sent: Mapping[int, Plain], untimed: bool) -> str:
 def _description(event: Event, sent: Mapping[int, Plain]) -> str:
     node, other, detail = event.node, event.other, event.detail
     payload, message = shown(detail), shown(sent.get(event.number))
+    loss = detail if detail == "lost by chance" else f"lost: {detail}"
     texts = {
         "send": f"{node} -> {other}  {payload}",
         "duplicate": f"{node} => {other}  duplicate of message {detail}",
         "deliver": f"{node} <- {other}  {message}",
-        "lose": f"{other} -x {node}  {message} is lost: {detail}",
+        "lose": f"{other} -x {node}  {message} is {loss}",
         "timer": f"{node}: timer {payload}",
         "request": f"{node} <- client {other}  {payload}",
         "reply": f"{node} -> client {other}  {payload}",

@@ -29,8 +29,9 @@ from types import MethodType
 from typing import Any
 from warnings import warn_explicit
 
-from faultlab.sim import arguments, error_text
+from faultlab.sim import arguments
 from faultlab.sim import faults as fault
+from faultlab.sim.error_text import translated
 from faultlab.sim.faults import Fault, Schedule
 from faultlab.sim.handler_errors import HandlerWarning, warn
 from faultlab.sim.host import FAILURES, Abort, Elsewhere, Step, failure, made_by
@@ -753,10 +754,10 @@ def simulate(
     if not states:
         world._warn_about_state()
     for typo in _handler_typos(trace):
-        warn_explicit(error_text.translate(typo.warning), HandlerWarning, typo.file, typo.line)
+        warn_explicit(translated(typo.warning), HandlerWarning, typo.file, typo.line)
     if watched:
         trace = judge(trace, watched)
     # `trace.violated` doesn't list these, so they could pass for success.
     for mistake in trace._mistakes():
-        warn_explicit(error_text.translate(mistake), HandlerWarning, "<simulate>", 0)
+        warn_explicit(translated(mistake), HandlerWarning, "<simulate>", 0)
     return trace

@@ -166,10 +166,13 @@ def test_restarts_that_must_happen_change_no_invariant():
     assert len({(result.states, len(result.paths["A is up"])) for result in results}) == 1
 
 
+COUNTS = ("losses", "duplicates", "crashes", "timers", "empty_disks", "walks", "steps_max", "depth_max")
 BAD_OPTIONS = [
     *({"restarts": value} for value in ("always", "", None, 1)),
     *({"in_flight_max": value} for value in (0, -1, 1.5, True, "2")),
     {"in_flight_max": 2, "network": "lasting"},
+    *({"losses": value} for value in (0.1, 1.0, 1.5, "1", None)),
+    *({name: value} for name in COUNTS for value in (-1, 0.5)),
 ]
 
 
@@ -181,6 +184,56 @@ def test_a_bad_value_gets_one_line_in_either_language(options):
     with i18n.speaking("ru"), pytest.raises(ValueError, match=name) as raised:
         search(Retries, **options)
     assert any("а" <= letter <= "я" for letter in said(str(raised.value)))
+
+
+@pytest.mark.parametrize("name", ["states_max", "seconds_max", "memory_mib_max"])
+def test_a_limit_is_any_number_that_is_not_negative(name):
+    for value in (-1, float("nan"), "5", None):
+        with pytest.raises(ValueError, match=f"^{name} must be a number, 0 or more; got {value!r}$"):
+            Bounds(**{name: value})
+    for value in (1e6, float("inf")):
+        assert search(Quiet, bounds=Bounds(**{name: value}))
+
+
+def test_a_result_prints_in_the_current_language_but_its_data_and_reports_do_not_change():
+    def stored(result):
+        return repr(result), result.findings, result.summary, reports([result]), result.trace().to_json()
+
+    english = search(Retries, crashes=1, in_flight_max=2)
+    expected = stored(english)
+    assert str(english) == repr(english)
+    with i18n.speaking("ru"):
+        result = search(Retries, crashes=1, in_flight_max=2)
+        assert str(result).startswith(said(result.summary)) and "Explored" not in str(result)
+        assert "eventually done: violated" in str(result) and 'передайте restarts="eventually"' in str(result)
+        assert stored(result) == expected
+
+
+TWO_DONE = eventually("both", lambda s: (n := sum("done" in node.disk for node in s.values())) == 2 or f"only {n}")
+
+
+@pytest.mark.parametrize(
+    ("node", "options", "because"),
+    [
+        (Quiet, {}, "only 1"),
+        (Quiet, {"walks": 1}, "only 1"),
+        (Chatty, {"crashes": 1, "crashable": ["B"]}, "only 1; in this run, B crashes and never restarts"),
+        (Chatty, {}, "only 1; this is a livelock"),
+    ],
+)
+def test_a_violated_eventually_gives_the_reason_from_the_end_of_its_path(node, options, because):
+    result = search(node, TWO_DONE, **options)
+    assert result.findings[0].because.startswith(because)
+    assert result.trace().findings[0].because.startswith(because.partition(";")[0])
+
+
+@pytest.mark.parametrize("read", [dict.__contains__, dict.get, dict.__getitem__])
+def test_false_none_and_a_key_that_is_not_there_yet_are_not_reasons(read):
+    done = eventually("done", lambda s: read(dict(s["A"].disk), "done"))
+    with checking():  # where a predicate that raises just doesn't hold
+        result = search(Quiet, done, crashes=1, restarts=False)
+        assert result.findings[0].because == "the run ended without ever satisfying the property"
+        assert result.trace().findings[0].because == ""
 
 
 def random_case(seed):

@@ -5,10 +5,12 @@ import re
 import pytest
 
 from faultlab.authoring.build import ROOT
-from faultlab.sim import explore
+from faultlab.sim import eventually, explore
+from faultlab.sim.failure_report import reports
 
 PAGE = (ROOT / "docs" / "reference" / "outbox.md").read_text(encoding="utf-8")
-MODEL = re.findall(r"^```python\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)[0]
+EXAMPLES = re.findall(r"^```python\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)
+MODEL = EXAMPLES[0]
 BUGS = {
     "marks the row first": (
         'ctx.send("broker", ("publish",))',
@@ -43,3 +45,17 @@ def test_a_liveness_bug_has_a_counterexample_that_needs_no_bound(right, wrong, b
     result = search(code, **bound)
     assert result.trace().violated == ["charged"]
     assert search(code, prefix=result.paths["charged"], depth_max=1).trace().violated == ["charged"]
+
+
+def test_the_page_shows_the_states_that_pytest_prints():
+    names = {}
+    exec("\n".join(EXAMPLES[:4]), names)
+    counterexample = reports([names["result"]])[0].split("\n\n")[1]
+    assert f"```none\n{counterexample}\n```" in PAGE
+
+
+def test_every_row_is_sent_even_if_the_service_never_writes_one():
+    names = {}
+    exec(MODEL.replace('ctx.disk["outbox"] = "unsent"', 'ctx.disk["outbox"] = None'), names)
+    assert explore(names["nodes"], [eventually("sent", lambda s: s["orders"].disk["outbox"] != "unsent")], audit=False)
+    assert explore(names["nodes"], names["properties"], audit=False).trace().violated == ["charged"]

@@ -387,6 +387,7 @@ def test_a_rate_of_loss_is_the_share_that_is_lost_and_the_rest_arrives():
     sent, lost = len(trace.of("send")), trace.of("lose")
     assert len(lost) / sent == pytest.approx(0.25, abs=0.03)
     assert {e.detail for e in lost} == {"lost by chance"}
+    assert trace.to_text().count(" is lost by chance") == len(lost)
     assert len(trace.of("deliver")) == sent - len(lost)
 
 
