@@ -25,18 +25,24 @@ def _seconds(value: float, digits: int, _language: str) -> str:
     return _("{n} s", n=number(value, digits))
 
 
-def duration(seconds: float, if_infinite: str = "") -> str:
+def duration(seconds: float, if_infinite: str = "", *, keeps_minutes: bool = False) -> str:
     """Format a duration in at most two units, which plans can parse back. By default, infinity is "never".
 
     >>> duration(0.25), duration(5430), duration(2 * YEAR_S)
     ('250 ms', '1 h 30 min', '2 years')
+
+    With `keeps_minutes`, it takes as many units as it needs to show the minutes.
+
+    >>> duration(90_900), duration(90_900, keeps_minutes=True)
+    ('1 d 1 h', '1 d 1 h 15 min')
     """
     if math.isinf(seconds):
         return if_infinite or _("never")
     if seconds < 1:
         return _("{ms} ms", ms=number(seconds * 1000)) if seconds else _("{n} s", n=0)
-    units_s = [unit_s for unit_s in (YEAR_S, *UNITS) if unit_s <= seconds][:2]  # the two largest that fit
-    remaining_s = round(seconds / units_s[-1]) * units_s[-1]  # rounded to the smaller unit
+    units_s = [unit_s for unit_s in (YEAR_S, *UNITS) if unit_s <= seconds]
+    units_s = units_s[:-1] if keeps_minutes and len(units_s) > 2 else units_s[:2]
+    remaining_s = round(seconds / units_s[-1]) * units_s[-1]  # rounded to the smallest unit
     parts = []
     for unit_s in units_s:
         count, remaining_s = divmod(remaining_s, unit_s)

@@ -63,22 +63,22 @@ def duration_s(value: Any) -> float:
         raise NotAQuantity(_(NOT_A_DURATION, value=brief(value)))
     if not isinstance(value, str):
         return _require_zero(value, written=value)
-    text = _normalize(value)
+    text, written = _normalize(value), _as_written(value)
     if re.fullmatch(NUMBER, text):
         return _require_zero(_parse_number(text), written=text)
     if clock := re.fullmatch(r"(\d+):(\d\d)(?::(\d\d(?:[.,]\d+)?))?", text):  # "0:30", "0:00:30"
         hours, minutes, seconds = clock.groups()
         if seconds is None:  # the two numbers could be minutes and seconds instead
             raise _ambiguous(text, f"{int(hours)} min {int(minutes)} s", f"{int(hours)} h {int(minutes)} min")
-        return _within_limit(int(hours) * HOUR_S + int(minutes) * MINUTE_S + _parse_number(seconds), text)
+        return _within_limit(int(hours) * HOUR_S + int(minutes) * MINUTE_S + _parse_number(seconds), written)
     text = HALF.get(text, text)
     if frequency := OFTEN.fullmatch(text):
         digits = re.match(r"\d+", frequency[1])
         times = int(digits[0]) if digits else 2  # "twice"
-        return _within_limit(_total_s(frequency[2]) / max(1, times), text)
+        return _within_limit(_total_s(frequency[2], written) / max(1, times), written)
     if re.search(rf"{NUMBER}\s*[^\W\d_]*\s*(?:-|–|—|\.\.+|to|до)\s*{NUMBER}", text):  # "5-10 min", "1 h to 2 h"
-        raise NotAQuantity(_('"{value}" is a range. Use a single value.', value=text))
-    return _within_limit(_total_s(text), text)
+        raise NotAQuantity(_('"{value}" is a range. Use a single value.', value=written))
+    return _within_limit(_total_s(text, written), written)
 
 
 def share(value: Any) -> float:
@@ -95,18 +95,18 @@ def share(value: Any) -> float:
     return float(fraction)
 
 
-def against(seconds: float, limit_s: float) -> str:
+def against(seconds: float, limit_s: float, *, keeps_minutes: bool = False) -> str:
     """Format a duration to show next to its limit. If rounding would hide a miss, say "just over" the limit."""
     if math.isinf(seconds):
         return _("indefinitely")
-    text = duration(seconds)
-    is_hidden_miss = seconds > limit_s * (1 + 1e-9) and text == duration(limit_s)
+    text = duration(seconds, keeps_minutes=keeps_minutes)
+    is_hidden_miss = seconds > limit_s * (1 + 1e-9) and text == duration(limit_s, keeps_minutes=keeps_minutes)
     return _("just over {limit}", limit=text) if is_hidden_miss else text
 
 
-def lost(seconds: float, limit_s: float = math.inf) -> str:
+def lost(seconds: float, limit_s: float = math.inf, *, keeps_minutes: bool = False) -> str:
     """Format a data loss to show next to its RPO, as in `against`."""
-    return _("all") if math.isinf(seconds) else against(seconds, limit_s)
+    return _("all") if math.isinf(seconds) else against(seconds, limit_s, keeps_minutes=keeps_minutes)
 
 
 def _normalize(value: str) -> str:
@@ -136,32 +136,32 @@ def _parse_number(text: str) -> float:
     return float(as_decimal)
 
 
-def _total_s(text: str) -> float:
-    """Add up a sequence of numbers with units, such as "1 h 30 min"."""
+def _total_s(text: str, written: str) -> float:
+    """Add up a sequence of numbers with units, such as "1 h 30 min". An error quotes `written`."""
     parts, position = [], 0
     while part := PART.match(text, position):
         parts.append(part.groups())
         position = part.end()
     if not parts or position < len(text):
-        raise NotAQuantity(_(NOT_A_DURATION, value=f'"{text}"'))
+        raise NotAQuantity(_(NOT_A_DURATION, value=f'"{written}"'))
     units = [unit for _digits, unit in parts]
     total_s = 0.0
     for digits, unit in parts:
         unit_s = next((unit_s for pattern, unit_s in BY_WORD if pattern.fullmatch(unit)), None)
         if unit in ("m", "м"):  # next to other units, this means minutes
             if len(parts) == 1:
-                message = N_('"{value}" could mean minutes or months. Use "{n} min" or "{n} months".')
-                raise NotAQuantity(_(message, value=text, n=digits or "1"))
+                message = N_('"{value}" could mean minutes or months. Use "{n} min" or "{n} mo".')
+                raise NotAQuantity(_(message, value=written, n=digits or "1"))
             unit_s = MINUTE_S
         if unit_s is None or units.count(unit) > 1 or (digits is None and len(parts) > 1):
-            raise NotAQuantity(_(NOT_A_DURATION, value=f'"{text}"'))
+            raise NotAQuantity(_(NOT_A_DURATION, value=f'"{written}"'))
         total_s += _parse_number(digits or "1") * unit_s
     return total_s
 
 
-def _within_limit(seconds: float, text: str) -> float:
+def _within_limit(seconds: float, written: str) -> float:
     if seconds > SECONDS_MAX:
-        raise NotAQuantity(_('"{value}" is longer than 1,000 years.', value=text))
+        raise NotAQuantity(_('"{value}" is longer than 1,000 years.', value=written))
     return seconds
 
 

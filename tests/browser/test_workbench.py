@@ -97,7 +97,7 @@ def test_a_review_of_backups_opens_on_a_miss_and_keeps_names_as_text(bench):
     exposed = Dataset(name, size_gb=1200, rto="1 d", rpo="3 d", copies=[nightly])
     review = review_backups([safe, exposed], backup_mb_s=150, restore_mb_s=90, overhead="45 min")
     panel = bench.show_viewer(viewer(review._findings, review.advice))
-    expect(panel.locator("[aria-pressed=true]")).to_have_text([f"✗{name}", "✗Шифровальщик"])
+    expect(panel.locator("[aria-pressed=true]")).to_have_text([f"✗{name}", "✗Шифровальщик (ransomware)"])
     panel.get_by_role("button", name="Отказ региона").click()
     expect(panel.locator(".wb-zone[data-down]")).to_have_count(2)
     expect(panel.locator(".wb-track > [data-kind=waiting]")).to_have_attribute("title", re.compile("3.ч 42.мин"))

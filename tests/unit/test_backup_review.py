@@ -2,8 +2,10 @@
 
 import cProfile
 import math
+import re
 import subprocess
 import sys
+from datetime import timedelta
 from decimal import Decimal
 from types import SimpleNamespace
 
@@ -38,6 +40,10 @@ def review(*datasets, **changes):
 
 def rows(*datasets, **changes):
     return {row.disaster: row for row in review(*datasets, **changes).rows}
+
+
+def report(*datasets, **changes):
+    return " ".join(str(review(*datasets, **changes)).split())
 
 
 def test_a_backup_alone_loses_its_interval_and_its_own_duration():
@@ -103,6 +109,77 @@ def test_the_most_frequent_log_that_reaches_back_far_enough_is_used():
     logs = [LOG | {"interval": "10 s", "retention": "2 days"}, LOG | {"interval": "1 h", "retention": "1 year"}, LOG]
     found = rows(dataset(FULL, *logs))
     assert (found["region"].log, found["corruption"].log) == (logs[0], LOG)
+
+
+@pytest.mark.parametrize(
+    ("copies", "changes", "disaster", "reason"),
+    [
+        ([FULL, LOG | {"location": "same_zone"}], {}, "region", "same zone (once a minute) was lost in the outage"),
+        ([FULL, LOG, LOG | {"location": "other_zone"}], {}, "region", "another zone (once a minute) was lost"),
+        ([FULL, LOG | {"immutable": False}], {}, "ransomware", "wasn't immutable, so the attacker deleted it"),
+        ([LOG], {}, "zone", "no use without a backup"),
+        ([STANDBY, FULL, LOG], {"failover": "1 min", "lag": "1 s"}, "zone", "isn't needed for a failover"),
+        ([FULL, LOG | {"interval": "2 days"}], {}, "zone", "wouldn't recover any more data"),
+        ([FULL, LOG, LOG | {"interval": "2 h"}], {}, "zone", "(once every 2 h) isn't used"),
+        ([FULL, LOG | {"retention": "7 days"}], {}, "corruption", "Keep it for at least 9 d."),
+        ([FULL, LOG], {"rpo": "2 days", "rto": "2.5 h"}, "zone", "skipped to save time"),
+    ],
+)
+def test_the_report_says_why_a_log_is_not_used(copies, changes, disaster, reason):
+    text = report(dataset(*copies, **changes), disasters=[disaster])
+    assert reason in text and text.count("The log ") == 1
+
+
+@pytest.mark.parametrize(
+    ("copies", "disaster", "parts"),
+    [
+        ([FULL], "zone", "backup interval 1 d + making the backup 1 h"),
+        ([FULL], "unreadable", "backup interval 1 d + one more interval 1 d + making the backup 1 h"),
+        ([FULL, LOG], "zone", "log interval 1 min + archiving a segment 300 ms"),
+        ([FULL, LOG], "deletion", "unarchived log 1 min"),
+        ([STANDBY], "zone", "replication lag 5 s"),
+    ],
+)
+def test_the_data_loss_is_broken_down(copies, disaster, parts):
+    assert f"Data loss = {parts}." in report(dataset(*copies, failover="1 min", lag="5 s"), disasters=[disaster])
+
+
+@pytest.mark.parametrize(("size_gb", "loss"), [(900, "1 d 1 h 15 min"), (36, "1 d 3 min")])
+def test_a_duration_of_days_keeps_its_minutes(size_gb, loss):
+    assert f"Data loss: {loss} (RPO: 1 d 1 min)" in report(dataset(FULL, size_gb=size_gb, rpo="1441 min"))
+
+
+def test_a_monthly_backup_outlasts_30_days():
+    text = report(dataset(FULL | {"interval": "1 month"}), disasters=["zone"])
+    assert "(once a month) expires before the next one is complete. It has to last 30 d 11 h." in text
+
+
+@pytest.mark.parametrize("language", ["en", "ru"])
+def test_each_scenario_shows_the_name_to_type(language):
+    with speaking(language):
+        result = review(dataset(FULL))
+        titles = re.findall(r"^(?:ok|FAIL) .*?(\w+)\)?:", str(result), re.MULTILINE)
+    assert [title.lower() for title in titles] == [row.disaster for row in result.rows]
+
+
+def test_a_copy_is_named_in_words_and_by_its_index_if_another_looks_the_same():
+    with speaking("ru"):
+        assert "из инкрементной копии в другом регионе (раз в сутки)." in report(
+            dataset(INCREMENTAL | {"interval": "1 day"})
+        )
+    text = report(dataset(FULL | {"immutable": False}, FULL), disasters=["ransomware"])
+    assert "Restored from the full backup in another region (once a day, copies[1])." in text
+
+
+def test_a_timedelta_works_wherever_a_duration_does():
+    def text(seconds):
+        archive = FULL | {"interval": seconds(DAY_S), "retention": seconds(30 * DAY_S), "storage_class": "deep"}
+        times = {"rto": {"default": seconds(9)}, "rpo": seconds(0), "failover": seconds(90), "lag": seconds(1.5)}
+        orders = dataset(archive, STANDBY, INCREMENTAL, chain=seconds(DAY_S), **times)
+        waits = {"retrieval": {"deep": seconds(60)}, "noticed_after": {"deletion": seconds(30)}}
+        return report(orders, overhead=seconds(600), **waits)
+
+    assert text(lambda count: timedelta(seconds=count)) == text(lambda count: f"{count} s")
 
 
 def test_overlapping_backups_fail_the_review_and_run_back_to_back():
@@ -221,6 +298,8 @@ MISTAKES = [
         for size in (-1, 0, math.nan, math.inf, True, "1.2 TB", None, 10**400)
     ),
     (lambda: dataset(FULL, rto=OMIT), 'Dataset("orders") rto'),
+    (lambda: dataset(FULL, size_gb=-1), "0.000001 1_000_000_000"),
+    (lambda: dataset(FULL, rto=timedelta(hours=-1)), 'Dataset("orders").rto -3600'),
     (lambda: dataset(FULL, rto=2), 'Dataset("orders").rto'),
     (lambda: dataset(FULL, rpo="5\x1b[2J"), 'Dataset("orders").rpo \\x1b'),
     (lambda: dataset(FULL, rto={"zone": "1 h"}), 'Dataset("orders").rto "default"'),

@@ -2,6 +2,7 @@
 
 import inspect
 from collections.abc import Callable, Iterable
+from datetime import timedelta
 from decimal import Decimal
 from functools import wraps
 from numbers import Real
@@ -12,6 +13,8 @@ from faultlab.console import escape_controls
 from faultlab.i18n import _
 
 DISASTERS = ("zone", "region", "deletion", "corruption", "ransomware", "unreadable")
+
+type Duration = str | timedelta
 
 
 def one_line(text: str) -> str:
@@ -64,10 +67,22 @@ def amount(least: float, most: float) -> Parser[float]:
     return parse_any
 
 
+def without_timedelta(value: object) -> object:
+    """Write a timedelta as a string, which is all that the exercise's parsers take. Any other value is unchanged."""
+    if not isinstance(value, timedelta):
+        return value
+    return f"{value.total_seconds():f}".removesuffix(".000000") + " s"
+
+
+def duration(*, positive: bool = False) -> Parser[float]:
+    parse = schema.duration(positive=positive)
+    return lambda value, path: parse(without_timedelta(value), path)
+
+
 def by_disaster(value: object, path: str) -> dict[str, float]:
     """Parse one duration for every disaster, or a dict with a "default" and the exceptions to it."""
     if not isinstance(value, dict):
-        return dict.fromkeys(DISASTERS, schema.duration()(value, path))
-    exceptions = dict.fromkeys(DISASTERS, optional(schema.duration()))
-    durations_s = schema.record({"default": schema.duration(), **exceptions})(value, path)
+        return dict.fromkeys(DISASTERS, duration()(value, path))
+    exceptions = dict.fromkeys(DISASTERS, optional(duration()))
+    durations_s = schema.record({"default": duration(), **exceptions})(value, path)
     return {name: durations_s.get(name, durations_s["default"]) for name in DISASTERS}

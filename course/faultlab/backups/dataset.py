@@ -2,19 +2,33 @@
 
 from collections.abc import Mapping, Sequence
 
-from faultlab.backups.arguments import amount, by_disaster, explains_mistakes, needs
+from faultlab.backups.arguments import (
+    Duration,
+    amount,
+    by_disaster,
+    duration,
+    explains_mistakes,
+    needs,
+    without_timedelta,
+)
 from faultlab.checks.exercises.backup.plan_schema import parse_copy
 from faultlab.checks.judging import schema
 from faultlab.i18n import _
-from faultlab.models.backup_plan import CHANGES, LOG, STANDBY
+from faultlab.models.backup_plan import CHANGES, LOG, STANDBY, Copy
 
 SIZE_GB_MIN, SIZE_GB_MAX = 1e-6, 1e9  # a kilobyte and an exabyte
 
-type CopyEntry = Mapping[str, str | bool]  # as it's written in exercise 3.3
+type CopyEntry = Mapping[str, Duration | bool]  # as it's written in exercise 3.3
 
 
 def path_of(name: object) -> str:
     return f"Dataset({schema.shown(name)})"
+
+
+def _parse_copy(value: object, path: str) -> Copy:
+    if isinstance(value, dict):
+        value = {key: without_timedelta(item) for key, item in value.items()}
+    return parse_copy(value, path)
 
 
 class Dataset:
@@ -26,14 +40,14 @@ class Dataset:
         name: str,
         *,
         size_gb: float,
-        rto: str | Mapping[str, str],
-        rpo: str | Mapping[str, str],
+        rto: Duration | Mapping[str, Duration],
+        rpo: Duration | Mapping[str, Duration],
         copies: Sequence[CopyEntry],
         changed_gb_day: float | None = None,
         log_gb_day: float | None = None,
-        failover: str | None = None,
-        lag: str | None = None,
-        chain: str | None = None,
+        failover: Duration | None = None,
+        lag: Duration | None = None,
+        chain: Duration | None = None,
         compression: float = 1,
     ) -> None:
         path = path_of(name)
@@ -43,7 +57,7 @@ class Dataset:
         self.size_gb = amount(SIZE_GB_MIN, SIZE_GB_MAX)(size_gb, f"{path}.size_gb")
         self.rto_s = by_disaster(rto, f"{path}.rto")
         self.rpo_s = by_disaster(rpo, f"{path}.rpo")
-        self.copies = schema.list_of(parse_copy)(copies, f"{path}.copies")
+        self.copies = schema.list_of(_parse_copy)(copies, f"{path}.copies")
         if not self.copies:
             raise schema.invalid(f"{path}.copies", copies, _("a list with at least one copy"))
         self.entries = [dict(entry) for entry in copies]
@@ -63,9 +77,9 @@ class Dataset:
         daily = amount(0, SIZE_GB_MAX)
         self.changed_gb_day = 0.0 if changed_gb_day is None else daily(changed_gb_day, f"{path}.changed_gb_day")
         self.log_gb_day = 0.0 if log_gb_day is None else daily(log_gb_day, f"{path}.log_gb_day")
-        self.failover_s = 0.0 if failover is None else schema.duration()(failover, f"{path}.failover")
-        self.lag_s = 0.0 if lag is None else schema.duration()(lag, f"{path}.lag")
-        self.chain_s = None if chain is None else schema.duration()(chain, f"{path}.chain")
+        self.failover_s = 0.0 if failover is None else duration()(failover, f"{path}.failover")
+        self.lag_s = 0.0 if lag is None else duration()(lag, f"{path}.lag")
+        self.chain_s = None if chain is None else duration()(chain, f"{path}.chain")
         self.compression = amount(1, 1000)(compression, f"{path}.compression")
 
     def copy_path(self, index: int) -> str:

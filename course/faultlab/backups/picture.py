@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence
 
 from faultlab.backups import text
 from faultlab.backups.findings import Findings
+from faultlab.backups.story import story
 from faultlab.checks.exercises.backup import recovery_view
 from faultlab.checks.exercises.backup.backup_plan.labels import LABELS
 from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
@@ -18,7 +19,7 @@ from faultlab.widgets.workbench.viewer import Subject, Viewer
 def viewer(findings: Sequence[Findings], advice: Sequence[str]) -> Viewer:
     subjects = []
     for found in findings:
-        views = {_(text.TITLES[case.disaster.name]): _view(found, case) for case in found.cases}
+        views = {text.title(case): _view(found, case) for case in found.cases}
         note = "" if found.cost is None else text.cost_sentence(found.cost)
         subjects.append(Subject(found.label, views, found.setup.problems, note))
     return Viewer(_("Backup review"), subjects, advice, text.report(findings, advice))
@@ -31,7 +32,7 @@ def _view(found: Findings, case: Case) -> View:
     lanes = [recovery_view.lane(title, case, shows_target=False)]
     if case.disaster.since_h and not case.outcome.reason:
         lanes.append(recovery_view.redo_lane(case.disaster))
-    return View(" ".join(text.story(found, case)), [], zones, list(recovery_view.objectives(title, case)), lanes)
+    return View(" ".join(story(found, case)), [], zones, list(recovery_view.objectives(title, case)), lanes)
 
 
 def _boxes(found: Findings, case: Case, place: str) -> Iterator[Box]:

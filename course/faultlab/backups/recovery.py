@@ -45,7 +45,7 @@ def recover(setup: Setup, disaster: Disaster, overhead_s: float) -> Case:
         failover = model.fail_over(setup.component, standbys, (("fail over", dataset.failover_s / HOUR_S),))
         outcome = min(outcome, failover, key=rank)
     outcome = replace(outcome, steps=tuple((name, hours) for name, hours in outcome.steps if hours))
-    recovery = Recovery(in_seconds(outcome.downtime_h), in_seconds(outcome.loss_h), rto_s, rpo_s)
+    recovery = Recovery(in_seconds(outcome.downtime_h), in_seconds(outcome.loss_h), rto_s, rpo_s, keeps_minutes=True)
     return Case(dataset.name, disaster, outcome, recovery)
 
 

@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Mapping, Sequence
 
-from faultlab.backups.arguments import DISASTERS, amount, explains_mistakes
+from faultlab.backups.arguments import DISASTERS, Duration, amount, duration, explains_mistakes
 from faultlab.backups.costs import monthly_cost, parse_prices
 from faultlab.backups.dataset import Dataset, path_of
 from faultlab.backups.findings import Findings
@@ -27,12 +27,12 @@ def review_backups(
     *,
     backup_mb_s: float,
     restore_mb_s: float,
-    overhead: str,
+    overhead: Duration,
     prices: Mapping[str, float | Mapping[str, float]] | None = None,
     replay_mb_s: float | None = None,
-    retrieval: Mapping[str, str] | None = None,
+    retrieval: Mapping[str, Duration] | None = None,
     disasters: Sequence[str] = DISASTERS,
-    noticed_after: Mapping[str, str] | None = None,
+    noticed_after: Mapping[str, Duration] | None = None,
 ) -> Review:
     """Return the worst-case data loss and downtime of each dataset in each disaster."""
     datasets = _parse_datasets(datasets)
@@ -40,13 +40,13 @@ def review_backups(
         backup_mb_s=RATE_MB_S(backup_mb_s, "backup_mb_s"),
         restore_mb_s=RATE_MB_S(restore_mb_s, "restore_mb_s"),
         replay_mb_s=RATE_MB_S(restore_mb_s if replay_mb_s is None else replay_mb_s, "replay_mb_s"),
-        overhead_s=schema.duration()(overhead, "overhead"),
-        retrieval_s=schema.map_of(schema.duration(), CLASSES)(retrieval, "retrieval"),
+        overhead_s=duration()(overhead, "overhead"),
+        retrieval_s=schema.map_of(duration(), CLASSES)(retrieval, "retrieval"),
     )
     names = schema.list_of(schema.choice(DISASTERS))(disasters, "disasters")
     if not names:
         raise schema.invalid("disasters", disasters, _("a list with at least one disaster"))
-    delays_s = schema.map_of(schema.duration(positive=True), NOTICED_AFTER_S)(noticed_after, "noticed_after")
+    delays_s = schema.map_of(duration(positive=True), NOTICED_AFTER_S)(noticed_after, "noticed_after")
     by_name = disasters_by_name(NOTICED_AFTER_S | delays_s)
     price_list = None if prices is None else parse_prices(prices, [dataset.name for dataset in datasets])
 

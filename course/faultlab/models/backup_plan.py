@@ -326,12 +326,7 @@ def _restore(
 ) -> Outcome:
     """Restore a backup taken `age_h` before the recovery target, and replay `log` if there is one."""
     rates = component.rates
-    loss_h = age_h
-    if log is not None:
-        # Loss counts back from the recovery target, `since_h` ago, so a more recent gap in the archive costs nothing.
-        unarchived_h = log.every_h if disaster._destroys_unarchived_log else 0.0
-        log_gap_h = log.age_h(component) + disaster.stopped_h - disaster.since_h
-        loss_h = min(age_h, max(unarchived_h, log_gap_h))
+    loss_h = age_h if log is None else min(age_h, log_loss_h(component, log, disaster))
 
     steps = list(delays)
     if log is not None and log.store.wait_s > backup.store.wait_s:
@@ -349,6 +344,13 @@ def _restore(
         steps.append(("replay the log", (age_h - loss_h) * component.log_gb_day / DAY_H / rates.replay_gb_h))
     steps.append(("check", rates.check_h))
     return Outcome(loss_h, _total_h(steps), way=RESTORE, copy=backup, steps=tuple(steps), log=replayed)
+
+
+def log_loss_h(component: Component, log: Copy, disaster: Disaster) -> float:
+    """Return the data loss that's left after `log` is replayed."""
+    # Loss counts back from the recovery target, `since_h` ago, so a more recent gap in the archive costs nothing.
+    unarchived_h = log.every_h if disaster._destroys_unarchived_log else 0.0
+    return max(unarchived_h, log.age_h(component) + disaster.stopped_h - disaster.since_h)
 
 
 def freshest_age_h(copies: Iterable[Copy], component: Component) -> float:

@@ -331,8 +331,12 @@ def _hint(value: Any, words: Iterable[str]) -> str:
 def _bounds(least: float, most: float) -> str:
     # Bounds are written as Python literals in both languages, because the learner will type one.
     if math.isinf(most):
-        return _("of at least {least}", least=f"{least:.12g}")
-    return _("from {least} to {most}", least=f"{least:.12g}", most=f"{most:.12g}")
+        return _("of at least {least}", least=_literal(least))
+    return _("from {least} to {most}", least=_literal(least), most=_literal(most))
+
+
+def _literal(bound: float) -> str:
+    return f"{bound:_.0f}" if bound >= 1e6 else f"{bound:.12f}".rstrip("0").rstrip(".")
 
 
 def _quoted_list(words: Iterable[str]) -> str:

@@ -20,6 +20,7 @@ CLEAR = {
     "twice a day": DAY_S / 2, "3 times a day": DAY_S / 3, "2 раза в сутки": DAY_S / 2, "дважды в день": DAY_S / 2,
     "half an hour": 1800, "полчаса": 1800, "daily": DAY_S, "ежедневно": DAY_S, "every 2 weeks": 14 * DAY_S,
     "раз в неделю": 7 * DAY_S, "once a month": 365 / 12 * DAY_S, "7 years": 7 * 365 * DAY_S, "7 лет": 7 * 365 * DAY_S,
+    "1 mo": 365 / 12 * DAY_S,
     "hour": HOUR_S, "каждые 3 часа": 3 * HOUR_S, "0": 0, "250 ms": 0.25, "quarterly": 91 * DAY_S, "35 дн.": 35 * DAY_S,
 }  # fmt: skip
 UNCLEAR = {
@@ -31,6 +32,8 @@ UNCLEAR = {
     "5000 years": "1,000 years",
     "9" * 90: "too long", "h 5": "isn't a duration", "1e3 s": "isn't a duration",
     "nan": "isn't a duration", "5 min!": "isn't a duration",
+    "P1D": '"P1D" isn', "1M": '"1M" could mean minutes or months. Use "1 min" or "1 mo".', "1-2 H": '"1-2 H" is a',
+    "Five Thousand": '"Five Thousand"', "5000 Y": '"5000 Y"',
 }  # fmt: skip
 
 

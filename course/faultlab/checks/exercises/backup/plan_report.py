@@ -1,5 +1,7 @@
 """The explanations that a backup plan's cards and its workbench share."""
 
+from collections.abc import Callable, Iterable
+
 from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
 from faultlab.checks.exercises.backup.backup_plan.targets import BUDGET_USD_MONTH, CHEAPEST_USD_MONTH
 from faultlab.checks.exercises.backup.plan_schema import LOCATIONS, public_name
@@ -7,7 +9,7 @@ from faultlab.formatting import duration, price
 from faultlab.i18n import N_, _, number
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import BANK, Copy, Outcome, Plan
-from faultlab.quantities import HOUR_S
+from faultlab.quantities import DAY_S, HOUR_S, MINUTE_S, MONTH_S
 
 STEPS = {
     "notice": N_("detection"), "work out what to do": N_("improvising without a first_action"),
@@ -40,29 +42,47 @@ DISASTER_SENTENCES = {
 }
 DATASET_NOUNS = {"transactions": N_("the transactions"), "profiles": N_("the profiles"),
                  "documents": N_("the documents"), "journal": N_("the audit log")}  # fmt: skip
+BACKUPS = {model.FULL: N_("the full backup {where}"), model.CHANGES: N_("the incremental backup {where}")}
+PLACES = {model.HERE: N_("in the same zone"), model.ZONE: N_("in another zone"), model.REGION: N_("in another region")}
+FREQUENCIES = {
+    MINUTE_S: N_("once a minute"), HOUR_S: N_("once an hour"), DAY_S: N_("once a day"), 7 * DAY_S: N_("once a week"),
+    MONTH_S: N_("once a month"),
+}  # fmt: skip
 
 
-def _identify(message: str, copy: Copy) -> str:
-    interval = duration(copy.every_h * HOUR_S)
-    return _(message, kind=public_name(copy.kind), location=LOCATIONS[copy.place], interval=interval)
+def whereabouts(copy: Copy, *notes: str) -> str:
+    """Tell a copy from the others of its kind: "in another region (once a day)"."""
+    if copy.kind != model.STANDBY:
+        every_s = round(copy.every_h * HOUR_S, 6)
+        frequency = FREQUENCIES.get(every_s, N_("once every {time}"))
+        notes = (_(frequency, time=duration(every_s, keeps_minutes=True)), *notes)
+    place = _(PLACES[copy.place])
+    return f"{place} ({', '.join(notes)})" if notes else place
+
+
+def as_sum(parts: Iterable[tuple[str, float]]) -> str:
+    """Format (label, hours) pairs: "overhead 30 min + loading the backup 2 h"."""
+    return " + ".join(f"{label} {duration(hours * HOUR_S, keeps_minutes=True)}" for label, hours in parts if hours)
 
 
 def explain(outcome: Outcome) -> str:
     return " ".join(explanation(outcome))
 
 
-def explanation(outcome: Outcome) -> list[str]:
+def explanation(outcome: Outcome, where: Callable[[Copy], str] = whereabouts) -> list[str]:
     """Name the backup and break the downtime into its steps, or say why there's no recovery."""
     sentences = []
     if outcome.corrupt:
-        message = N_("A file is corrupt in the {kind} backup in {location} (interval: {interval}).")
-        sentences.append(_identify(message, outcome.corrupt))
+        backup = _(BACKUPS[outcome.corrupt.kind], where=where(outcome.corrupt))
+        sentences.append(_("A file is corrupt in {backup}.", backup=backup))
     if outcome.reason:
         sentences.append(_(REASONS[outcome.reason]))
-    if outcome.way == model.RESTORE and outcome.copy:
-        message = N_("Restored from the {kind} backup in {location} (interval: {interval}).")
-        sentences.append(_identify(message, outcome.copy))
-    if steps := " + ".join(f"{_(STEPS[name])} {duration(hours * HOUR_S)}" for name, hours in outcome.steps if hours):
+    elif outcome.corrupt and outcome.copy is outcome.corrupt:
+        sentences.append(_("Restored from the one before it."))
+    elif outcome.way == model.RESTORE and outcome.copy:
+        backup = _(BACKUPS[outcome.copy.kind], where=where(outcome.copy))
+        sentences.append(_("Restored from {backup}.", backup=backup))
+    if steps := as_sum((_(STEPS[name]), hours) for name, hours in outcome.steps):
         sentences.append(_("Downtime = {steps}.", steps=steps))
     if outcome.remark:
         sentences.append(_(REMARKS[outcome.remark]))

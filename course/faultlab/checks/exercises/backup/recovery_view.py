@@ -9,7 +9,7 @@ from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
 from faultlab.formatting import duration
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model
-from faultlab.quantities import HOUR_S, against, lost
+from faultlab.quantities import HOUR_S
 from faultlab.widgets.workbench.view import Box, Lane, Link, Requirement, Span, State, Zone
 
 
@@ -23,17 +23,14 @@ def objectives(subject: str, case: Case, *, is_brief: bool = False) -> Iterator[
     recovery = case.recovery
     downtime_s, loss_s = recovery.downtime_s, recovery.loss_s
     label = f"{subject}: {'RTO' if is_brief else _('downtime')}"
-    actual = _("no recovery") if math.isinf(downtime_s) else against(downtime_s, recovery.rto_s)
-    rto = f"≤ {duration(recovery.rto_s)}"
-    yield Requirement(label, actual, rto, is_met=recovery.meets_rto, ratio=_ratio(downtime_s, recovery.rto_s))
+    downtime, rto, loss, rpo = recovery.texts()
+    yield Requirement(label, downtime, f"≤ {rto}", is_met=recovery.meets_rto, ratio=_ratio(downtime_s, recovery.rto_s))
 
     metric = _("prior writes lost") if case.disaster.since_h else _("loss")
     if is_brief:
         metric = "RPO"
-    actual = lost(loss_s, recovery.rpo_s)
-    rpo = f"≤ {duration(recovery.rpo_s)}"
     yield Requirement(
-        f"{subject}: {metric}", actual, rpo, is_met=recovery.meets_rpo, ratio=_ratio(loss_s, recovery.rpo_s)
+        f"{subject}: {metric}", loss, f"≤ {rpo}", is_met=recovery.meets_rpo, ratio=_ratio(loss_s, recovery.rpo_s)
     )
 
 

@@ -1,7 +1,7 @@
 """Scores one recovery against its RTO and RPO, for the backup plan and the disaster recovery plan alike."""
 
 import math
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from faultlab.checks.judging.scoring import Requirement, all_of, at_most, safety
 from faultlab.formatting import duration
@@ -17,6 +17,7 @@ class Recovery:
     loss_s: float
     rto_s: float  # the most downtime allowed, or infinity for no limit
     rpo_s: float  # the same for data loss
+    keeps_minutes: bool = field(default=False, kw_only=True)  # in text, even for a duration of days
 
     @property
     def meets_rto(self) -> bool:
@@ -30,13 +31,25 @@ class Recovery:
     def met(self) -> bool:
         return self.meets_rto and self.meets_rpo
 
+    def texts(self) -> tuple[str, str, str, str]:
+        """Format the downtime, the RTO, the data loss, and the RPO."""
+        minutes = self.keeps_minutes
+        downtime = against(self.downtime_s, self.rto_s, keeps_minutes=minutes)
+        return (
+            _("no recovery") if math.isinf(self.downtime_s) else downtime,
+            limit(self.rto_s, keeps_minutes=minutes),
+            lost(self.loss_s, self.rpo_s, keeps_minutes=minutes),
+            limit(self.rpo_s, keeps_minutes=minutes),
+        )
+
     def cells(self) -> tuple[str, str]:
         """Format the downtime and the data loss, each next to its objective, for a report."""
-        downtime = _("no recovery") if math.isinf(self.downtime_s) else against(self.downtime_s, self.rto_s)
-        return f"{downtime} / {limit(self.rto_s)}", f"{lost(self.loss_s, self.rpo_s)} / {limit(self.rpo_s)}"
+        downtime, rto, loss, rpo = self.texts()
+        return f"{downtime} / {rto}", f"{loss} / {rpo}"
 
     def describe(self, subject: str) -> str:
-        values = {"subject": subject, "rto": limit(self.rto_s), "rpo": limit(self.rpo_s)}
+        downtime, rto, loss, rpo = self.texts()
+        values = {"subject": subject, "rto": rto, "rpo": rpo}
         if math.isinf(self.downtime_s):
             return _("{subject}: never recovers (RTO: {rto}, RPO: {rpo}).", **values)
         if self.meets_rto:
@@ -44,8 +57,7 @@ class Recovery:
         else:
             result = _("missed the RTO") if self.meets_rpo else _("missed the RTO and RPO")
         text = N_("{subject}: {result}. Downtime: {downtime} (RTO: {rto}). Data loss: {loss} (RPO: {rpo}).")
-        downtime = against(self.downtime_s, self.rto_s)
-        return _(text, result=result, downtime=downtime, loss=lost(self.loss_s, self.rpo_s), **values)
+        return _(text, result=result, downtime=downtime, loss=loss, **values)
 
     def requirement(self, text: str, critical_rpo_s: float = math.inf) -> Requirement:
         """Score the worse of the two misses. Losing more than twice `critical_rpo_s` is a safety violation."""
@@ -59,5 +71,5 @@ class Recovery:
         return all_of(misses, text)
 
 
-def limit(seconds: float) -> str:
-    return duration(seconds, if_infinite=_("no limit"))
+def limit(seconds: float, *, keeps_minutes: bool = False) -> str:
+    return duration(seconds, if_infinite=_("no limit"), keeps_minutes=keeps_minutes)

@@ -131,7 +131,7 @@ def test_for_ever_may_be_written_as_infinity():
         (with_trade(merge=None), '["merge"] is None'),
         (with_trade(merge="set"), 'applies to this kind of data: "last_write_wins", "consensus".'),
         (with_trade(cache_ttl_s=float("nan")), '["cache_ttl_s"] is nan'),
-        (with_trade(cache_ttl_s=2e9), "Expected a number from 0 to 1000000000."),
+        (with_trade(cache_ttl_s=2e9), "Expected a number from 0 to 1_000_000_000."),
         (with_trade(max_staleness_s=-1), '["max_staleness_s"] is -1'),
     ],
 )
