@@ -7,9 +7,9 @@ from pathlib import Path
 
 import click
 
-from autograder.cli.common import command
+from autograder.cli.help_pages import TranslatedCommand
 from faultlab.console import escape_controls
-from faultlab.i18n import N_
+from faultlab.i18n import N_, _
 from faultlab.live.client_review import options
 
 # Exit status 1 means that there's a finding, so a script must be able to tell the other outcomes from it.
@@ -20,14 +20,26 @@ class _NotTested(click.ClickException):
     exit_code = NOT_TESTED
 
 
-@command(
-    N_(
+class _Command(TranslatedCommand):
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        has_bare_command = "--" not in args and any("{url}" in argument for argument in args)
+        try:
+            return list(super().parse_args(ctx, args))
+        except click.NoSuchOption as error:
+            if has_bare_command:
+                raise _NotTested(_("Put -- before the command, so that its options aren't taken for ours.")) from error
+            raise
+
+
+@click.command(
+    "test-client",
+    cls=_Command,
+    help=N_(
         "Test your HTTP client against misbehaving servers.\n\nCLIENT is a Python function whose only argument is the "
         "URL, such as shop.payments:charge, or -- and then a command that contains {url}. It's called against servers "
         "on 127.0.0.1 that lose replies, hang, and reject requests. The exit status is 1 if there's a finding, and 2 "
         "if the client couldn't be tested."
     ),
-    name="test-client",
 )
 @click.argument("client", nargs=-1, required=True)
 @click.option(

@@ -55,6 +55,10 @@ ADVICE = {
 }
 
 
+def citation(section: str) -> str:
+    return _("Chapter 3.2: {section}", section=_(section).lstrip("0123456789. "))
+
+
 def link_to(section: str) -> str:
     """Return the section's URL on the course's site or, if there's no site, in the installed chapter."""
     if browser.IN_BROWSER:

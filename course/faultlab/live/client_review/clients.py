@@ -104,8 +104,7 @@ def prepare(client: ClientSpec, python: str, folder: Path) -> Client:
         return Function(name, sys.executable, job)
     arguments = _arguments(client)
     if any(PLACEHOLDER in argument for argument in arguments):
-        if not shutil.which(arguments[0]):
-            raise ClientReviewError(_("Couldn't find a program named {name}.", name=repr(arguments[0])))
+        _require_program(arguments[0])
         return Command(arguments)
     match = FUNCTION_NAME.fullmatch(arguments[0]) if len(arguments) == 1 else None
     if match is None:
@@ -140,6 +139,14 @@ def _arguments(client: object) -> list[str]:
         return shlex.split(arguments[0])
     except ValueError:
         raise ClientReviewError(_("The command has a quotation mark that isn't closed.")) from None
+
+
+def _require_program(name: str) -> None:
+    if shutil.which(name):
+        return
+    if os.path.isfile(name):
+        raise ClientReviewError(_("Can't run {name} directly. Put its interpreter before it.", name=repr(name)))
+    raise ClientReviewError(_("Couldn't find a program named {name}.", name=repr(name)))
 
 
 def _module_of(file: Path, folders: list[str]) -> tuple[str, list[str]]:

@@ -10,7 +10,7 @@ from faultlab.formatting import seconds
 from faultlab.html_tags import BLUE, GRAY, Content, paragraph, tag, themed
 from faultlab.i18n import _
 from faultlab.live.client_review import timelines
-from faultlab.live.client_review.advice import ADVICE, link_from_notebook
+from faultlab.live.client_review.advice import ADVICE, citation, link_from_notebook
 from faultlab.live.client_review.observations import Call
 from faultlab.live.client_review.report import Report
 from faultlab.live.client_review.scenarios import SCENARIOS
@@ -98,8 +98,9 @@ def _findings(report: Report) -> Iterator[Markup]:
             lines = "\n".join(f"{time:>7}  {event}" for time, event in finding.timeline)
             summary = f"{_(SCENARIOS[finding.scenario].title)}: {finding.evidence}"
             yield html_tags.disclosure(summary, html_tags.preformatted(lines))
-        section = _("Chapter 3.2: {section}", section=_(advice.section).lstrip("0123456789. "))
-        link = tag("a", section, href=link_from_notebook(advice.section), style="text-decoration:underline")
+        link = tag(
+            "a", citation(advice.section), href=link_from_notebook(advice.section), style="text-decoration:underline"
+        )
         yield paragraph(_("In production: {impact}", impact=findings[0].impact))
         yield paragraph(_("Fix: {fix}", fix=findings[0].fix), " ", link)
 

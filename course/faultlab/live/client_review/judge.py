@@ -9,7 +9,7 @@ from typing import NamedTuple
 from faultlab.formatting import seconds
 from faultlab.i18n import _, ngettext
 from faultlab.live.client_review.observations import Call, Key, Observations
-from faultlab.live.client_review.scenarios import HERD, HERD_SIZE, TAKES_EFFECT, Answer
+from faultlab.live.client_review.scenarios import HERD, HERD_SIZE, OUTAGE, TAKES_EFFECT, Answer
 
 # RFC 9110, 9.2.2, and QUERY.
 IDEMPOTENT_METHODS = ("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE", "QUERY")
@@ -43,6 +43,8 @@ def judge(seen: Observations) -> list[Verdict]:
     for call in seen.calls:
         if call.scenario != HERD:
             verdicts += [Verdict(call.scenario, *judgment) for judgment in _judge_call(call, seen)]
+    if not any(verdict.kind is Kind.DUPLICATE_WRITE for verdict in verdicts):
+        verdicts += [Verdict(OUTAGE, None, doubt) for doubt in _resent_after_error(seen)]
     return verdicts + [Verdict(HERD, *judgment) for judgment in _lockstep(seen.of(HERD))]
 
 
@@ -109,6 +111,17 @@ def _duplicates(call: Call, seen: Observations) -> Judgments:
     yield Kind.DUPLICATE_WRITE, evidence
 
 
+def _resent_after_error(seen: Observations) -> Iterator[str]:
+    """Our 503 means that nothing happened, but a real gateway's error may come after the write took effect."""
+    retries = [retry for call in seen.of(OUTAGE) for retry in call.attempts[1:]]
+    if seen.method not in IDEMPOTENT_METHODS and any(retry.key is not Key.REPEATED for retry in retries):
+        yield _(
+            "It resent the {method} after a 503 without repeating a key. Make sure that it doesn't after a 500, 502, "
+            "or 504, because the write may have taken effect.",
+            method=seen.method,
+        )
+
+
 def _early_retry(call: Call) -> Judgments:
     first, retry = call.attempts[:2]
     if retry.at_s >= first.asked_wait_s - ROUNDING_S[first.answer]:
@@ -153,7 +166,9 @@ def _lockstep(herd: list[Call]) -> Judgments:
     totals_s = [sum(caller_s[: len(rounds)]) for caller_s in waits]
     apart_s = max(totals_s) - min(totals_s)
     times = {"total": seconds(total_s, 1), "apart": seconds(max(apart_s, 0.01), 2)}
-    if total_s < 1:
+    if len(rounds) >= 10 and total_s < 0.025 * len(rounds):
+        yield Kind.LOCKSTEP, _("Each caller retried at least 10 times in a row, with almost no wait.")
+    elif total_s < 1:
         yield None, _("The callers waited only {total} in all, which is too short to measure jitter.", **times)
     # Even 0.1 s of jitter comes this close by chance in fewer than one run in 1,000.
     elif spread_s <= min(0.01 * total_s, 0.02 * len(rounds) - 0.01) and apart_s <= 0.25:

@@ -48,6 +48,7 @@ class Observations:
     key_header: str
     healthy_error: str
     calls: tuple[Call, ...]
+    other_requests: int = 0  # in the healthy call; these meet no faults
 
     def of(self, scenario: str) -> list[Call]:
         return [call for call in self.calls if call.scenario == scenario]

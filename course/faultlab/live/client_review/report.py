@@ -8,7 +8,7 @@ from faultlab.console import escape_controls
 from faultlab.formatting import seconds, shorten
 from faultlab.i18n import _, ngettext
 from faultlab.live.client_review import timelines
-from faultlab.live.client_review.advice import ADVICE, link_to
+from faultlab.live.client_review.advice import ADVICE, citation, link_to
 from faultlab.live.client_review.judge import Kind, judge
 from faultlab.live.client_review.observations import Observations
 from faultlab.live.client_review.scenarios import HERD, SCENARIOS, Answer
@@ -69,7 +69,7 @@ class Report:
     def headline(self) -> str:
         if not self.findings:
             return _("No findings.")
-        kinds = ", ".join(_(ADVICE[kind].title).lower() for kind in self.by_kind())
+        kinds = ", ".join(f"{_(ADVICE[kind].title).lower()} ({len(group)})" for kind, group in self.by_kind().items())
         return ngettext("{n} finding: {kinds}.", "{n} findings: {kinds}.", len(self.findings), kinds=kinds)
 
     def introduction(self) -> str:
@@ -81,9 +81,15 @@ class Report:
             client=seen.client,
             deadline=seconds(seen.deadline_s),
         )
+        if seen.other_requests:
+            text += " " + ngettext(
+                "The call also sends {n} other request, which wasn't tested.",
+                "The call also sends {n} other requests, which weren't tested.",
+                seen.other_requests,
+            )
         if seen.healthy_error:
             text += " " + _(
-                "The call failed even on a healthy server ({error}). If it expects a particular response, set it with "
+                "The call failed even on a healthy server ({error}). If it expects a particular body, set it with "
                 "--body.",
                 error=seen.healthy_error,
             )
@@ -102,7 +108,7 @@ class Report:
                 lines += [f"  {time:>8}  {event}" for time, event in finding.timeline]
             first = findings[0]
             lines.append("  " + _("In production: {impact}", impact=first.impact))
-            lines += ["  " + _("Fix: {fix}", fix=first.fix), f"  {first.link}"]
+            lines += ["  " + _("Fix: {fix}", fix=first.fix), f"  {citation(ADVICE[kind].section)} <{first.link}>"]
         if self.cant_tell:
             lines += ["", f"{html_tags.UNKNOWN.sign} {_("Can't tell")}"]
             lines += [f"  {titles[doubt.scenario]}: {doubt.evidence}" for doubt in self.cant_tell]

@@ -140,16 +140,21 @@ class Runner:
                 raise ClientReviewError(
                     _(
                         "The client kept retrying a healthy server, and then failed ({error}). If it expects a "
-                        "particular response, set it with --body.",
+                        "particular body, set it with --body.",
                         error=healthy.failure.detail,
                     )
                 )
             self.exit_s = healthy.seen_at - requests[-1].at
             calls = self._run_scenarios(chosen.route, repeats, is_single_request=len(requests) == 1)
-        options = self.options
-        error = healthy.failure.summary
         return Observations(
-            self.client.name, chosen.method, chosen.path, options.deadline_s, options.key_header, error, calls
+            client=self.client.name,
+            method=chosen.method,
+            path=chosen.path,
+            deadline_s=self.options.deadline_s,
+            key_header=self.options.key_header,
+            healthy_error=healthy.failure.summary,
+            calls=calls,
+            other_requests=len(requests) - 1,
         )
 
     def _call_healthy_server(self) -> _RunningCall:
@@ -161,7 +166,7 @@ class Runner:
         if call.server.requests:
             message = _(
                 "The client didn't return within {time}, even though the server was healthy. If it's waiting for a "
-                "particular response, set it with --body.",
+                "particular body, set it with --body.",
                 time=seconds(self.options.deadline_s),
             )
         elif call.server.protocol_error:

@@ -64,6 +64,7 @@ def error_of(client, **options):
         (["touch", 5, "{url}"], "a function or a command"),
         ("touch '{url}", "quotation mark"),
         (["no-such-program", "{url}"], "program named 'no-such-program'"),
+        (["shop.py", "{url}"], "Put its interpreter before it"),
         ("missing.py:charge", "find the file"),
     ],
 )

@@ -64,8 +64,10 @@ def test_a_resent_write_is_a_duplicate_unless_it_is_safe(scenario, method, retry
     assert kinds(call(scenario, (1, retry)), method=method) == expected
 
 
-def test_resending_a_rejected_write_is_not_a_duplicate():
-    assert kinds(call("outage", 1, 2)) == []
+def test_resending_a_rejected_write_without_a_key_is_only_a_doubt():
+    assert kinds(call("outage", 1, 2)) == [CANT_TELL]
+    assert kinds(call("outage", (1, {"key": Key.REPEATED}))) == kinds(call("outage", 1), method="GET") == []
+    assert kinds(call("lost_reply", 1), call("outage", 1)) == [Kind.DUPLICATE_WRITE]
 
 
 def test_a_duplicate_counts_only_the_writes_that_took_effect_and_names_a_likely_key():
@@ -149,6 +151,13 @@ def test_short_waits_or_a_partial_herd_prove_nothing_and_wide_jitter_is_fine():
     assert kinds(*herd(lambda: [0.1, 0.2, 0.4])) == [CANT_TELL]
     assert kinds(*herd(lambda: [1, 2])[1:], call(HERD)) == [CANT_TELL]
     assert kinds(*herd(lambda: [rng.uniform(0, 2), rng.uniform(0, 4)])) == []
+
+
+def test_retrying_again_and_again_with_no_wait_is_lockstep_but_short_random_waits_are_not():
+    rng = random.Random(4)
+    assert kinds(*herd(lambda: [rng.uniform(0, 0.02) for _ in range(11)])) == [Kind.LOCKSTEP]
+    assert kinds(*herd(lambda: [0.001] * 3)) == [CANT_TELL]
+    assert Kind.LOCKSTEP not in kinds(*herd(lambda: [rng.uniform(0, 0.1) for _ in range(11)]))
 
 
 @pytest.fixture

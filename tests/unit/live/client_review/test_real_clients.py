@@ -1,7 +1,9 @@
 """`faultlab test-client` and `review_client`, from start to finish, on real libraries."""
 
+import importlib.metadata
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -91,6 +93,20 @@ def test_a_client_that_cannot_be_tested_exits_with_2():
     done = run("--deadline", "soon", "careful:charge")
     assert (done.returncode, done.stdout) == (2, "")
     assert done.stderr == "Error: The deadline must be a number of seconds from 0.1 to 600, not 'soon'.\n"
+    assert "Put -- before the command" in run("curl", "-m", "1", "{url}").stderr
+
+
+def test_the_command_needs_only_the_libraries_that_the_guide_installs():
+    guide = (Path(__file__).parents[4] / "docs" / "test-client.md").read_text("utf-8")
+    listed = re.search(r"^pip install ([a-z].*)", guide, re.MULTILINE)[1].split()
+    script = (
+        "import atexit, sys; before = set(sys.modules); from faultlab_launcher import main\n"
+        "atexit.register(lambda: print(*{name.partition('.')[0] for name in set(sys.modules) - before})); main()"
+    )
+    command = [sys.executable, "-c", script, "-l", "ru", "test-client", "--deadline", "1", "curl {url}"]
+    imported = subprocess.run(command, capture_output=True, text=True).stdout.splitlines()[-1].split()
+    installed = set(importlib.metadata.packages_distributions()) - {"faultlab", "faultlab_launcher", "autograder"}
+    assert "h11" in imported and installed.intersection(imported) <= {*listed, "pytz"}  # Babel can do without pytz.
 
 
 # It ignores the usual signals, and starts a daemon in another session.
