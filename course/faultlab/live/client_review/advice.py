@@ -71,8 +71,9 @@ def link_to(section: str) -> str:
 def link_from_notebook(section: str) -> str:
     """JupyterLab can't follow a file URL, but it opens a path that's relative to the notebook."""
     link = link_to(section)
-    if Path(f"{CHAPTER}.ipynb").exists() and not browser.IN_BROWSER:
-        return f"{CHAPTER}.ipynb{_fragment(section)}"
+    own_copy = Path("..", language(), f"{CHAPTER}.ipynb")  # if the notebook is among the chapters
+    if own_copy.exists() and not browser.IN_BROWSER:
+        return os.path.relpath(own_copy) + _fragment(section)
     if link.startswith("file:"):
         return quote(os.path.relpath(_installed_chapter())) + _fragment(section)
     return link

@@ -12,7 +12,7 @@ from faultlab.i18n import _
 from faultlab.live.client_review import timelines
 from faultlab.live.client_review.advice import ADVICE, citation, link_from_notebook
 from faultlab.live.client_review.observations import Call
-from faultlab.live.client_review.report import Report
+from faultlab.live.client_review.report import Report, labeled
 from faultlab.live.client_review.scenarios import SCENARIOS
 
 LANE_PX, HERD_LANE_PX = 18, 7
@@ -27,7 +27,8 @@ def draw(report: Report) -> Markup:
     return html_tags.card(
         html_tags.status_of(bool(report)).color,
         tag("b", f"{html_tags.status_of(bool(report)).sign} {report.headline()}"),
-        paragraph(report.introduction(), " ", _("Each dot is an attempt, and a bar lasts until the call returns.")),
+        paragraph(report.introduction(), style="white-space:pre-line"),
+        paragraph(_("Each dot is an attempt, and a bar lasts until the call returns.")),
         _row(None, axis.labels()),
         (_scenario(report, name, axis) for name in SCENARIOS),
         _findings(report),
@@ -59,7 +60,7 @@ class _Axis:
         for lane, call in enumerate(calls):
             y = 6 + (lane + 0.5) * lane_px
             ends = {"x1": self.x(0), "x2": self.x(call.duration_s), "y1": y, "y2": y}
-            shapes.append(tag("line", **ends, stroke_width=lane_px / 3, opacity=0.5, style=f"stroke:{color}"))
+            shapes.append(tag("line", **ends, stroke_width=lane_px / 3, opacity=0.75, style=f"stroke:{color}"))
             if not call.has_returned:
                 shapes.append(tag("text", "›", x=self.x(call.duration_s), y=y + 4))
             previous_s, is_raised = -math.inf, False
@@ -96,7 +97,7 @@ def _findings(report: Report) -> Iterator[Markup]:
         yield paragraph(tag("b", f"{html_tags.FAILED.sign} {_(advice.title)}"), style="margin-top:1em")
         for finding in findings:
             lines = "\n".join(f"{time:>7}  {event}" for time, event in finding.timeline)
-            summary = f"{_(SCENARIOS[finding.scenario].title)}: {finding.evidence}"
+            summary = labeled(finding)
             yield html_tags.disclosure(summary, html_tags.preformatted(lines))
         link = tag(
             "a", citation(advice.section), href=link_from_notebook(advice.section), style="text-decoration:underline"
@@ -109,4 +110,4 @@ def _doubts(report: Report) -> Iterator[Markup]:
     if report.cant_tell:
         yield paragraph(tag("b", html_tags.UNKNOWN.sign, " ", _("Can't tell")), style="margin-top:1em")
     for doubt in report.cant_tell:
-        yield paragraph(f"{_(SCENARIOS[doubt.scenario].title)}: {doubt.evidence}")
+        yield paragraph(labeled(doubt))

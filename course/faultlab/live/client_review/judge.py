@@ -10,6 +10,7 @@ from faultlab.formatting import seconds
 from faultlab.i18n import _, ngettext
 from faultlab.live.client_review.observations import Call, Key, Observations
 from faultlab.live.client_review.scenarios import HERD, HERD_SIZE, OUTAGE, TAKES_EFFECT, Answer
+from faultlab.live.client_review.timelines import moment
 
 # RFC 9110, 9.2.2, and QUERY.
 IDEMPOTENT_METHODS = ("GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE", "QUERY")
@@ -126,7 +127,7 @@ def _early_retry(call: Call) -> Judgments:
     first, retry = call.attempts[:2]
     if retry.at_s >= first.asked_wait_s - ROUNDING_S[first.answer]:
         return
-    waited = seconds(retry.at_s, 1)
+    waited = moment(retry.at_s)
     if first.answer is Answer.WAIT_LONG:
         yield None, _("It retried after {time} instead of an hour, but it may cap its waits on purpose.", time=waited)
     else:
@@ -165,7 +166,7 @@ def _lockstep(herd: list[Call]) -> Judgments:
     spread_s = sum(round_s[-3] - round_s[0] for round_s in rounds)
     totals_s = [sum(caller_s[: len(rounds)]) for caller_s in waits]
     apart_s = max(totals_s) - min(totals_s)
-    times = {"total": seconds(total_s, 1), "apart": seconds(max(apart_s, 0.01), 2)}
+    times = {"total": moment(total_s), "apart": seconds(max(apart_s, 0.01), 2)}
     if len(rounds) >= 10 and total_s < 0.025 * len(rounds):
         yield Kind.LOCKSTEP, _("Each caller retried at least 10 times in a row, with almost no wait.")
     elif total_s < 1:

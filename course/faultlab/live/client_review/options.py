@@ -16,6 +16,9 @@ DEADLINE_MIN_S, DEADLINE_MAX_S = 0.1, 600
 class ClientReviewError(FaultlabError):
     """The client couldn't be tested."""
 
+    def _render_traceback_(self) -> list[str]:
+        return [str(self)]  # A notebook shows this instead of our traceback.
+
 
 @dataclass(frozen=True)
 class Options:

@@ -20,6 +20,7 @@ def replay(client: object, deadline_s: float) -> Observations:
         for run in load():
             if (run.client, run.deadline_s) == (name_of(client), deadline_s):
                 browser.say_recorded("review_client")
+                print(_("Editing the client doesn't change the recording."))
                 return run
     raise ClientReviewError(_("Testing a client needs the installed course, on Linux, macOS, or WSL."))
 

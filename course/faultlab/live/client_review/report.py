@@ -31,6 +31,10 @@ class Doubt:
     evidence: str
 
 
+def labeled(verdict: Finding | Doubt) -> str:
+    return _("{scenario}: {evidence}", scenario=_(SCENARIOS[verdict.scenario].title), evidence=verdict.evidence)
+
+
 class Report:
     """True if there's no finding."""
 
@@ -76,19 +80,19 @@ class Report:
         seen = self.seen
         request = f"{seen.method} {shorten(seen.path, 60)}"
         text = _(
-            "Tested {request} from {client}, with a deadline of {deadline}.",
+            "Client: {client}. Deadline: {deadline}. Request: {request}",
             request=request,
             client=seen.client,
             deadline=seconds(seen.deadline_s),
         )
         if seen.other_requests:
-            text += " " + ngettext(
+            text += "\n" + ngettext(
                 "The call also sends {n} other request, which wasn't tested.",
                 "The call also sends {n} other requests, which weren't tested.",
                 seen.other_requests,
             )
         if seen.healthy_error:
-            text += " " + _(
+            text += "\n" + _(
                 "The call failed even on a healthy server ({error}). If it expects a particular body, set it with "
                 "--body.",
                 error=seen.healthy_error,
@@ -104,14 +108,14 @@ class Report:
         for kind, findings in self.by_kind().items():
             lines += ["", f"{html_tags.FAILED.sign} {_(ADVICE[kind].title)}"]
             for finding in findings:
-                lines.append(f"  {titles[finding.scenario]}: {finding.evidence}")
+                lines.append(f"  {labeled(finding)}")
                 lines += [f"  {time:>8}  {event}" for time, event in finding.timeline]
             first = findings[0]
             lines.append("  " + _("In production: {impact}", impact=first.impact))
             lines += ["  " + _("Fix: {fix}", fix=first.fix), f"  {citation(ADVICE[kind].section)} <{first.link}>"]
         if self.cant_tell:
             lines += ["", f"{html_tags.UNKNOWN.sign} {_("Can't tell")}"]
-            lines += [f"  {titles[doubt.scenario]}: {doubt.evidence}" for doubt in self.cant_tell]
+            lines += [f"  {labeled(doubt)}" for doubt in self.cant_tell]
         return escape_controls("\n".join([*lines, "", self.headline()]))
 
     def to_json(self) -> str:

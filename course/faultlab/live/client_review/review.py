@@ -41,6 +41,9 @@ def review_client(
     from faultlab.live.client_review.processes import Processes
     from faultlab.live.client_review.runner import Runner
 
-    with Processes() as processes, ProgressLine(_("Calling a healthy server")) as progress:
-        prepared = clients.prepare(client, os.fspath(python or sys.executable), processes.folder)
-        return ClientReview(Runner(prepared, options, processes, progress).run())
+    try:
+        with Processes() as processes, ProgressLine(_("Calling a healthy server")) as progress:
+            prepared = clients.prepare(client, os.fspath(python or sys.executable), processes.folder)
+            return ClientReview(Runner(prepared, options, processes, progress).run())
+    except KeyboardInterrupt:
+        raise KeyboardInterrupt from None  # without a screenful of our frames

@@ -3,7 +3,7 @@
 from faultlab.formatting import duration, seconds
 from faultlab.i18n import N_, _, ngettext
 from faultlab.live.client_review.observations import Attempt, Call, Key
-from faultlab.live.client_review.scenarios import Answer
+from faultlab.live.client_review.scenarios import TAKES_EFFECT, Answer
 
 ANSWERS = {
     Answer.OK: N_("takes effect, and gets a 200"),
@@ -36,7 +36,7 @@ def herd_timeline(herd: list[Call], method: str) -> list[Line]:
         times_s = [attempt.at_s for attempt in attempts]
         event = _("each caller's {event}", event=describe(attempts[0], method))
         if apart_s := max(times_s) - min(times_s):
-            event = _("{event}, within {time}", event=event, time=seconds(max(apart_s, 0.01), 2))
+            event = _("{event}, within {time} of the others", event=event, time=seconds(max(apart_s, 0.01), 2))
         lines.append((moment(min(times_s)), event))
     return lines
 
@@ -72,6 +72,8 @@ def summary(calls: list[Call]) -> str:
         return _("{attempts}, still running after {time}", **values)
     if call.error:
         return _("{attempts}, failed after {time} ({error})", **values)
+    if call.attempts[-1].answer not in TAKES_EFFECT:
+        return _("{attempts}, gave up after {time}", **values)
     return _("{attempts}, returned after {time}", **values)
 
 

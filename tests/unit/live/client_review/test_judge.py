@@ -208,7 +208,11 @@ def test_each_link_leads_to_a_heading_of_the_chapter(kind, language):
 
 def test_a_published_course_links_to_its_site_except_from_beside_the_chapter(monkeypatch, tmp_path):
     monkeypatch.setattr(badge, "public_address", lambda: "https://github.com/team/course")
-    monkeypatch.chdir(tmp_path)
+    for language in LANGUAGES:
+        (tmp_path / language).mkdir()
+    monkeypatch.chdir(tmp_path / "en")
     assert link_from_notebook("Deadlines") == "https://team.github.io/course/en/3.2-resilience.html#Deadlines"
-    (tmp_path / "3.2-resilience.ipynb").touch()
+    (tmp_path / "en" / "3.2-resilience.ipynb").touch()
     assert link_from_notebook("Deadlines") == "3.2-resilience.ipynb#Deadlines"
+    monkeypatch.chdir(tmp_path / "ru")
+    assert link_from_notebook("Deadlines") == "../en/3.2-resilience.ipynb#Deadlines"
