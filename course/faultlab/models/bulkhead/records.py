@@ -1,7 +1,5 @@
 """The inputs and results of a bulkhead simulation. `faultlab.models.bulkhead` exports them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields
 from math import ceil, inf
