@@ -81,7 +81,7 @@ def test_every_scenario_leads_with_a_failure_labels_its_bars_and_fits(bench, var
 def test_the_headline_names_the_worst_miss_and_the_longest_phase_stands_out(bench):
     panel = bench.show("BACKUP_PLAN", "deletion")
     panel.locator(".wb-body").wait_for()
-    expect(panel.get_by_role("status")).to_contain_text("0 of 2 Deletion: prior writes lost → 1 d 1 h")
+    expect(panel.get_by_role("status")).to_contain_text("0 of 2 Deletion: prior writes lost → 1 d 1 h (target: ≤")
     longest = panel.locator(".wb-track > [data-kind=waiting]")
     expect(longest).to_have_attribute("title", "futile failover 1 h")
     panel.get_by_role("combobox", name="Deletion").select_option(label="Restore a backup")
@@ -107,7 +107,11 @@ def test_a_review_of_backups_opens_on_a_miss_and_keeps_names_as_text(bench):
         assert panel.evaluate(OVERFLOWING) == panel.evaluate(LABEL_PROBLEMS) == [], width
     assert axe.violations(bench.page.main_frame, ".fl-workbench") == []
     panel.get_by_role("button", name="safe").click()
-    expect(panel.get_by_role("status")).to_have_attribute("data-met", "true")
+    panel.get_by_role("button", name="Битая копия").click()
+    assert "в 11 из 12" in str(review)
+    expect(panel.get_by_role("status")).to_have_text("✗Пройдено сценариев: 11 из 12")
+    expect(panel.locator(".wb-box[data-state=down]")).to_contain_text("Рабочие данные")
+    expect(panel.locator(".wb-box[data-state=degraded]")).to_contain_text("раз в сутки")
 
 
 def test_a_long_axis_is_in_years_and_a_dataset_goes_by_its_label(bench):

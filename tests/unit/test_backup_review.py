@@ -158,7 +158,7 @@ def test_a_monthly_backup_outlasts_30_days():
 def test_each_scenario_shows_the_name_to_type(language):
     with speaking(language):
         result = review(dataset(FULL))
-        titles = re.findall(r"^(?:ok|FAIL) .*?(\w+)\)?:", str(result), re.MULTILINE)
+        titles = re.findall(r"^[✓✗] .*?(\w+)\)?:", str(result), re.MULTILINE)
     assert [title.lower() for title in titles] == [row.disaster for row in result.rows]
 
 
@@ -186,7 +186,7 @@ def test_overlapping_backups_fail_the_review_and_run_back_to_back():
     result = review(dataset(FULL, size_gb=56 * 720, rto="1 year", rpo="1 year"))
     assert all(row.meets_rto and row.meets_rpo for row in result.rows) and not result
     assert result.rows[0].loss_s == 2 * 56 * HOUR_S
-    assert 'FAIL Dataset("orders").copies[0]: this backup takes 2 d 8 h' in str(result)
+    assert '✗ Dataset("orders").copies[0]: this backup takes 2 d 8 h' in str(result)
 
 
 def test_a_log_that_never_catches_up_is_left_out():
@@ -309,9 +309,9 @@ MISTAKES = [
     (lambda: dataset(), 'Dataset("orders").copies'),
     (lambda: dataset(copies=FULL), 'Dataset("orders").copies'),
     (lambda: dataset(FULL | {"retension": "1 d"}), 'Dataset("orders").copies[0] "retention"?'),
-    (lambda: dataset(STANDBY), 'Dataset("orders") failover, lag'),
-    (lambda: dataset(FULL, LOG, log_gb_day=OMIT), 'Dataset("orders") log_gb_day'),
-    (lambda: dataset(INCREMENTAL, changed_gb_day=OMIT), 'Dataset("orders") changed_gb_day'),
+    (lambda: dataset(STANDBY), 'Dataset("orders") Dataset(..., failover="2 lag="5'),
+    (lambda: dataset(FULL, LOG, log_gb_day=OMIT), 'Dataset("orders") Dataset(..., log_gb_day='),
+    (lambda: dataset(INCREMENTAL, changed_gb_day=OMIT), 'Dataset("orders") Dataset(..., changed_gb_day='),
     (lambda: review(), "datasets"),
     (lambda: review({"name": "orders"}), "datasets[0]"),
     (lambda: review(dataset(FULL), dataset(LOG)), 'Dataset("orders")'),
@@ -319,7 +319,7 @@ MISTAKES = [
     (lambda: review(dataset(FULL), backup_mb_s=0), "backup_mb_s"),
     (lambda: review(dataset(FULL), disasters=[]), "disasters"),
     (lambda: review(dataset(FULL), noticed_after={"deletion": 0}), 'noticed_after["deletion"]'),
-    (lambda: review(dataset(FULL | {"storage_class": "deep"})), 'Dataset("orders").copies[0] retrieval["deep"]'),
+    (lambda: review(dataset(FULL | {"storage_class": "deep"})), '.copies[0] review_backups(..., retrieval={"deep":'),
     (lambda: review(dataset(FULL), prices={}), 'Dataset("orders").copies[0] prices["standard"]'),
     (lambda: review(dataset(FULL), prices={"standard": 1}), 'prices["transfer"]'),
 ]

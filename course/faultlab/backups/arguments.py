@@ -1,18 +1,27 @@
 """Parsers for the arguments of a review. Any mistake raises a ValueError with one line in the user's language."""
 
 import inspect
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Mapping
 from datetime import timedelta
 from decimal import Decimal
 from functools import wraps
 from numbers import Real
 
+from babel.lists import format_list
+
 from faultlab.checks.judging import schema
 from faultlab.checks.judging.schema import Parser, ValidationError, optional
 from faultlab.console import escape_controls
-from faultlab.i18n import _
+from faultlab.i18n import N_, _, language
 
 DISASTERS = ("zone", "region", "deletion", "corruption", "ransomware", "unreadable")
+MEANINGS = {
+    "changed_gb_day": N_("the GB that an incremental backup copies per day"),
+    "log_gb_day": N_("the GB of log written per day"),
+    "failover": N_("the downtime of a failover to the standby"),
+    "lag": N_("the asynchronous standby's worst replication lag"),
+    "retrieval": N_("the wait before its storage class can be read"),
+}
 
 type Duration = str | timedelta
 
@@ -54,6 +63,15 @@ def explains_mistakes[**P, R](subject: Callable[..., str]) -> Callable[[Callable
 
 def needs(path: str, names: Iterable[str]) -> ValidationError:
     return ValidationError(_("{path} needs a value for {names}.", path=path, names=", ".join(names)))
+
+
+def needs_arguments(path: str, function: str, examples: Mapping[str, str]) -> ValidationError:
+    """Ask for the values that a copy depends on, and show which call takes them."""
+    values = format_list([_(MEANINGS[name]) for name in examples], locale=language())
+    arguments = ", ".join(f"{name}={example}" for name, example in examples.items())
+    return ValidationError(
+        _("{path} needs {values}, as in {call}.", path=path, values=values, call=f"{function}(..., {arguments})")
+    )
 
 
 def amount(least: float, most: float) -> Parser[float]:

@@ -8,7 +8,7 @@ from faultlab.backups.arguments import (
     by_disaster,
     duration,
     explains_mistakes,
-    needs,
+    needs_arguments,
     without_timedelta,
 )
 from faultlab.checks.exercises.backup.plan_schema import parse_copy
@@ -17,6 +17,7 @@ from faultlab.i18n import _
 from faultlab.models.backup_plan import CHANGES, LOG, STANDBY, Copy
 
 SIZE_GB_MIN, SIZE_GB_MAX = 1e-6, 1e9  # a kilobyte and an exabyte
+EXAMPLES = {"changed_gb_day": "20", "log_gb_day": "80", "failover": '"2 min"', "lag": '"5 s"'}
 
 type CopyEntry = Mapping[str, Duration | bool]  # as it's written in exercise 3.3
 
@@ -71,8 +72,8 @@ class Dataset:
             "failover": failover is None and bool(standbys),
             "lag": lag is None and not all(standby.synchronous for standby in standbys),
         }
-        if any(is_missing.values()):
-            raise needs(path, (key for key in is_missing if is_missing[key]))
+        if missing := {key: example for key, example in EXAMPLES.items() if is_missing[key]}:
+            raise needs_arguments(path, "Dataset", missing)
 
         daily = amount(0, SIZE_GB_MAX)
         self.changed_gb_day = 0.0 if changed_gb_day is None else daily(changed_gb_day, f"{path}.changed_gb_day")

@@ -8,10 +8,11 @@ from faultlab.backups.story import story
 from faultlab.checks.exercises.backup import recovery_view
 from faultlab.checks.exercises.backup.backup_plan.labels import LABELS
 from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
+from faultlab.checks.exercises.backup.plan_report import frequency
 from faultlab.formatting import duration
 from faultlab.i18n import _
 from faultlab.models import backup_plan as model
-from faultlab.quantities import DAY_S, HOUR_S
+from faultlab.quantities import DAY_S
 from faultlab.widgets.workbench.view import Box, View
 from faultlab.widgets.workbench.viewer import Subject, Viewer
 
@@ -30,21 +31,17 @@ def _view(found: Findings, case: Case) -> View:
     places_used = {copy.place for copy in found.setup.copies.values()}
     zones = [recovery_view.zone(place, [case], _boxes(found, case, place), places_used) for place in model.PLACES]
     lanes = [recovery_view.lane(title, case, shows_target=False)]
-    if case.disaster.since_h and not case.outcome.reason:
-        lanes.append(recovery_view.redo_lane(case.disaster))
     return View(" ".join(story(found, case)), [], zones, list(recovery_view.objectives(title, case)), lanes)
 
 
 def _boxes(found: Findings, case: Case, place: str) -> Iterator[Box]:
     for copy in found.setup.copies.values():
         if copy.place == place:
-            # A log is in use along with the backup that it rolls forward.
-            used_with = case.outcome.copy if copy is case.outcome.log else None
-            changes = recovery_view.fate([used_with or copy], case)
+            changes = recovery_view.fate([copy], case)
             yield Box(_(LABELS[copy.kind]), _schedule(copy), state="standby", changes=changes)
 
 
 def _schedule(copy: model.Copy) -> str:
     if copy.kind == model.STANDBY:
         return _("synchronous") if copy.synchronous else _("asynchronous")
-    return _("Every {every}, kept {kept}", every=duration(copy.every_h * HOUR_S), kept=duration(copy.keep_d * DAY_S))
+    return _("{frequency}, kept {kept}", frequency=frequency(copy), kept=duration(copy.keep_d * DAY_S))

@@ -4,10 +4,9 @@ import math
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
-from faultlab.backups.arguments import needs
+from faultlab.backups.arguments import needs_arguments
 from faultlab.backups.dataset import Dataset
 from faultlab.checks.exercises.backup.plan_schema import describe_overlap
-from faultlab.checks.judging import schema
 from faultlab.i18n import N_, _
 from faultlab.models import backup_plan as model
 from faultlab.models.backup_plan import Component, Copy
@@ -67,7 +66,7 @@ def _storage(copy: Copy, path: str, measured: Measurements) -> StorageClass:
     """The parser gives a copy the exercise's storage class, of which only the name applies here."""
     name = copy.store.name
     if name in ARCHIVES and name not in measured.retrieval_s:
-        raise needs(path, [schema.at("retrieval", name)])
+        raise needs_arguments(path, "review_backups", {"retrieval": f'{{"{name}": "12 h"}}'})
     return StorageClass(name, usd_gb_month=0, days_min=0, wait_s=measured.retrieval_s.get(name, 0.0))
 
 

@@ -10,7 +10,7 @@ from faultlab.checks.exercises.backup.backup_plan.outcomes import Case
 from faultlab.i18n import N_, _, ngettext, number
 from faultlab.models import backup_plan as model
 
-LINE_WIDTH = 96  # fits a page of the site
+LINE_WIDTH = 85  # fits a page of the site
 # The spaces in "Data loss: 3 h 42 min", where a line shouldn't break.
 INSIDE_A_VALUE = re.compile(r"(?<=\d) | (?=\d)|(?<=\w) (?=\w+: \d)")
 TITLES = {
@@ -33,13 +33,13 @@ def report(findings: Sequence[Findings], advice: Sequence[str]) -> str:
         met=number(met),
     )
     lines = [headline]
-    lines += [_wrapped("FAIL ", problem) for found in findings for problem in found.setup.problems]
+    lines += [_wrapped("✗ ", problem) for found in findings for problem in found.setup.problems]
     for found in findings:
         lines += ["", found.label]
         for case in found.cases:
-            mark = "ok   " if case.recovery.met else "FAIL "
+            mark = "✓ " if case.recovery.met else "✗ "
             lines.append(_wrapped(mark, case.recovery.describe(title(case))))
-            lines += [_wrapped("     - ", sentence) for sentence in story(found, case)]
+            lines += [_wrapped("  - ", sentence) for sentence in story(found, case)]
         if found.cost is not None:
             lines.append(cost_sentence(found.cost))
     if advice:

@@ -31,18 +31,21 @@ export function diagram(bench) {
   ]));
 }
 
-const targetText = (target, { deadline }) => (/^[≤≥<>]/.test(target) ? target : `${deadline.toLowerCase()}: ${target}`);
+const namedTarget = (target, { deadline }) => `${deadline.toLowerCase()}: ${target}`;
+const targetText = (target, labels) => (/^[≤≥<>]/.test(target) ? target : namedTarget(target, labels));
 
-// How many requirements are met, and the worst miss. It's empty if there are no results.
-export function headline(results, labels) {
+// How many results are met, and the worst miss among those in `focus`. It's empty if there are no results.
+export function headline(results, labels, focus = results) {
   if (!results.length) return el("p.headline", { role: "status" });
-  const misses = results.filter(({ is_met }) => !is_met);
+  const metCount = results.filter(({ is_met }) => is_met).length;
+  const isMet = metCount === results.length;
+  const misses = focus.filter(({ is_met }) => !is_met);
   // A miss without a ratio is harm that no limit allows, such as lost writes.
   const [miss] = misses.toSorted((a, b) => (b.ratio ?? Number.MAX_VALUE) - (a.ratio ?? Number.MAX_VALUE));
-  const count = fill(labels.met, { n: results.length - misses.length, total: results.length });
-  const target = miss?.target && ` (${targetText(miss.target, labels)})`;
-  return el("p.headline", { role: "status", "data-met": String(!miss) },
-    el("strong", {}, el("i", {}, miss ? "✗" : "✓"), count),
+  const count = fill(labels.met, { n: metCount, total: results.length });
+  const target = miss?.target && ` (${namedTarget(miss.target, labels)})`;
+  return el("p.headline", { role: "status", "data-met": String(isMet) },
+    el("strong", {}, el("i", {}, isMet ? "✓" : "✗"), count),
     miss && el("span", {}, ` ${miss.label} → `, el("b", {}, miss.actual), target));
 }
 

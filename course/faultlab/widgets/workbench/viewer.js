@@ -85,11 +85,13 @@ class Viewer {
       const state = { isMet: isViewMet(view), isOpen: scenario === this.scenario };
       return tab(scenario, state, () => this.#open(subject, scenario));
     });
+    const views = spec.subjects.flatMap((other) => Object.values(other.views));
+    const verdicts = views.map((view) => ({ is_met: isViewMet(view) }));
     const results = requirementsOf(subject);
     const notes = [subject.note, ...spec.advice].filter(Boolean).map((note) => el("li", {}, note));
     merge(this.root, [
-      el("div.chips", { role: "group", "aria-label": spec.title }, subjectTabs),
-      headline(results, labels),
+      headline(verdicts, labels, this.view.requirements),
+      el("div.chips.subjects", { role: "group", "aria-label": spec.title }, subjectTabs),
       el("p.problem", {}, subject.problems.join(" ")),
       el("div.chips", { role: "group", "aria-label": labels.presets }, scenarioTabs),
       el("div.stage", {}, el("p.story", {}, this.view.story), diagram(this), this.timeline.draw()),

@@ -7,7 +7,7 @@ from pathlib import Path
 import anywidget
 import traitlets
 
-from faultlab.i18n import language
+from faultlab.i18n import _, language
 from faultlab.widgets.kit.panel import _placeholder
 from faultlab.widgets.kit.styles import widget_script
 from faultlab.widgets.workbench.panel import as_json, picture_labels
@@ -31,7 +31,8 @@ class Viewer(anywidget.AnyWidget):
 
     def __init__(self, title: str, subjects: Sequence[Subject], advice: Sequence[str], text: str) -> None:
         self.text = text  # the same results for a page of the site, which mounts only panels
-        spec = {"title": title, "language": language(), "labels": picture_labels()}
+        labels = picture_labels() | {"met": _("Scenarios passed: {n} of {total}")}
+        spec = {"title": title, "language": language(), "labels": labels}
         super().__init__(spec=spec | {"subjects": as_json(subjects), "advice": list(advice)})
 
     def __repr__(self) -> str:

@@ -50,12 +50,15 @@ FREQUENCIES = {
 }  # fmt: skip
 
 
+def frequency(copy: Copy) -> str:
+    every_s = round(copy.every_h * HOUR_S, 6)
+    return _(FREQUENCIES.get(every_s, N_("once every {time}")), time=duration(every_s, keeps_minutes=True))
+
+
 def whereabouts(copy: Copy, *notes: str) -> str:
     """Tell a copy from the others of its kind: "in another region (once a day)"."""
     if copy.kind != model.STANDBY:
-        every_s = round(copy.every_h * HOUR_S, 6)
-        frequency = FREQUENCIES.get(every_s, N_("once every {time}"))
-        notes = (_(frequency, time=duration(every_s, keeps_minutes=True)), *notes)
+        notes = (frequency(copy), *notes)
     place = _(PLACES[copy.place])
     return f"{place} ({', '.join(notes)})" if notes else place
 

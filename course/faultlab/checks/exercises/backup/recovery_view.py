@@ -48,11 +48,6 @@ def lane(subject: str, case: Case, *, shows_target: bool) -> Lane:
     return Lane(label, spans, target_s=recovery.rto_s, lost_s=recovery.loss_s, lost_target_s=recovery.rpo_s)
 
 
-def redo_lane(disaster: model.Disaster) -> Lane:
-    """Show the writes made since the incident, which a restore discards."""
-    return Lane(_("To redo"), [], lost_s=disaster.since_h * HOUR_S, lost_target_s=0)
-
-
 def _is_destroyed(copy: model.Copy, case: Case) -> bool:
     disaster = case.disaster
     has_bad_data = copy == case.outcome.corrupt or (copy.kind == model.STANDBY and disaster.since_h > 0)
@@ -61,7 +56,9 @@ def _is_destroyed(copy: model.Copy, case: Case) -> bool:
 
 def fate(copies: Sequence[model.Copy], case: Case) -> list[tuple[float, State]]:
     """Return the changes of state for a box that holds `copies`."""
-    if case.outcome.copy in copies:
+    if case.outcome.copy in copies and case.outcome.corrupt in copies:
+        return [(0, "degraded")]  # one backup is corrupt, and another is restored
+    if case.outcome.copy in copies or case.outcome.log in copies:
         return [(case.recovery.downtime_s, "up")]
     if case.outcome.reason or all(_is_destroyed(copy, case) for copy in copies):
         return [(0, "down")]
@@ -73,12 +70,8 @@ def zone(place: str, cases: Sequence[Case], backups: Iterable[Box], places_used:
     disaster = cases[0].disaster
     boxes = list(backups)
     if place == model.HERE:
-        changes: list[tuple[float, State]] = [(0, "down")]
-        restored_s = max(case.recovery.downtime_s for case in cases)
-        # Encrypted data stays encrypted, so the service comes back on the restored backup, as it does after an outage.
-        if not (disaster.lost or disaster.intruder) and restored_s < math.inf:
-            changes.append((restored_s, "up"))
-        boxes.insert(0, Box(_("Live data"), changes=changes, group=_("Runbook")))
+        # The damaged data stays damaged, and the service comes back on the copy that `fate` marks as up.
+        boxes.insert(0, Box(_("Live data"), changes=[(0, "down")], group=_("Runbook")))
     is_down = place in disaster.lost
     farther = model.PLACES[model.PLACES.index(place) + 1 :]
     links = [Link(is_cut=is_down)] if any(other in places_used for other in farther) else []

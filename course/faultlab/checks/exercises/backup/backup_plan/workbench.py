@@ -102,8 +102,6 @@ def view(data: Any, scenario: str) -> View:
     # A label that also names the disaster has to be brief to fit on one line.
     requirements = list(_requirements(labeled, is_brief=len(disasters) > 1))
     lanes = _lanes(labeled)
-    if scenario in ("corruption", "ransomware"):
-        lanes.append(recovery_view.redo_lane(cases[0].disaster))
 
     is_optional = scenario in OPTIONAL
     story = report.summary(focus)
