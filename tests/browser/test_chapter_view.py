@@ -155,6 +155,16 @@ def test_a_reopened_chapter_keeps_its_runs_the_readers_place_and_their_predictio
     reading.reach(page, index + 1)
     notebook.execute("assert timeout_s == 0.1")
 
+    # A link wins over the saved place, and opens a collapsed section.
+    close_without_outputs(lab, page, **resilience)
+    link = {"path": "course/en/3.2-resilience.ipynb", "id": "#Kinds-of-jitter"}
+    page.evaluate("(link) => jupyterapp.commands.execute('rendermime:handle-local-link', link)", link)
+    expect(page.get_by_role("heading", name="Kinds of jitter")).to_be_in_viewport()
+    # The browser percent-encodes a Russian fragment.
+    open_notebook("course/ru/3.2-resilience.ipynb", **LAPTOP)
+    page.get_by_role("link", name="в лабораторной").last.click()
+    expect(page.get_by_role("heading", name="Лабораторная: проверяем клиент")).to_be_in_viewport()
+
 
 def test_a_browser_that_is_never_idle_still_returns_to_the_readers_place(lab, open_notebook):
     page = open_notebook(copy_of_chapter(lab), **LAPTOP).page

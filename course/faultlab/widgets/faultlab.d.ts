@@ -129,6 +129,7 @@ declare namespace Faultlab {
   interface ShownCell extends Cell {
     readonly node: HTMLElement;
     readonly isHidden: boolean;
+    getHeadings(): Promise<{ text: string }[]>;
     readonly model: Cell["model"] & {
       readonly sharedModel: { setSource(text: string): void; readonly undoManager?: { stopCapturing(): void } };
     };
@@ -142,6 +143,7 @@ declare namespace Faultlab {
     readonly viewportNode: HTMLElement;
     readonly isVisible: boolean;
     activeCellIndex: number;
+    setFragment(fragment: string): Promise<void>;
   }
 
   /** The part of JupyterLab's code cell widget that a chapter runs and decorates. */
@@ -164,6 +166,7 @@ declare namespace Faultlab {
   interface NotebookPanel {
     readonly isDisposed: boolean;
     readonly disposed: Signal;
+    readonly revealed: Promise<void>;
     readonly content: Notebook;
     readonly context: { readonly path: string };
     readonly model: {

@@ -15,8 +15,9 @@ const holds = new WeakMap();
  * @param {Faultlab.Notebook} notebook
  * @param {Faultlab.ShownCell} cell
  * @param {number} fraction how much of the cell is above the window
+ * @param {string} [headingId] a heading in the cell to scroll to instead
  */
-export function scrollAndHold(notebook, cell, fraction) {
+export function scrollAndHold(notebook, cell, fraction, headingId) {
   const { outerNode, viewportNode } = notebook;
   holds.get(notebook)?.release();
   const hold = new AbortController();
@@ -32,7 +33,10 @@ export function scrollAndHold(notebook, cell, fraction) {
   /** @type {{ top: number, height: number } | null} */
   let last = null;
   const align = () => {
-    const { top, height } = cell.node.getBoundingClientRect();
+    const id = headingId && CSS.escape(headingId);
+    const heading = id ? cell.node.querySelector(`[id="${id}"], [data-jupyter-id="${id}"]`) : null;
+    heading?.closest("details")?.setAttribute("open", "");
+    const { top, height } = (heading ?? cell.node).getBoundingClientRect();
     if (!height) return;
     outerNode.scrollTop += top + fraction * height - outerNode.getBoundingClientRect().top;
     last = { top: outerNode.scrollTop, height: outerNode.scrollHeight };

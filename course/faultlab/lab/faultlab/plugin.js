@@ -11,6 +11,7 @@ import { fixReportLinks } from "./report-links.js";
 import { autosaveDocuments } from "./saving/autosave.js";
 import { holdUnrequestedDialogs } from "./saving/dialogs.js";
 import { reportOffline, serverFiles } from "./saving/server-files.js";
+import { followSectionLinks } from "./section-links.js";
 import { announceUpdate } from "./update-notice.js";
 
 const GRADE = "faultlab:check-and-grade";
@@ -54,6 +55,7 @@ async function activate(app, documents, notebooks, mainMenu, palette, restorer) 
   const controllers = new WeakMap();
   forEachPanel((panel) => {
     if (!inCourse(panel.context.path)) return;
+    followSectionLinks(panel);
     // This must happen before the cells load, so we can't yet tell whether the notebook is an exercise.
     const restoreWindowing = avoidFullWindowing(panel.content);
     whenReady(panel, async () => {
