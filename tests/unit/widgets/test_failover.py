@@ -1,7 +1,10 @@
 """The failover panel: its answers follow from the model, and a learner's runbook is taken, or refused in one line."""
 
+import re
+
 import pytest
 
+from faultlab.authoring.build import ROOT
 from faultlab.models import failover as model
 from faultlab.models.failover import Step
 from faultlab.widgets import failover_panel
@@ -43,6 +46,17 @@ def test_what_was_dragged_counts_in_its_own_runbook_only():
     changed = [{"of": "in_turn", "step": "promote", "minutes": 13}]
     assert failover_panel(book="in_turn", changed=changed).view["whole_min"] == 25
     assert failover_panel(changed=changed).view["whole_min"] == 11
+
+
+def test_the_chapters_example_shows_its_own_runbook_in_both_languages():
+    chapter = (ROOT / "course" / "src" / "3.4-disaster-recovery.md").read_text(encoding="utf-8")
+    critical = []
+    for example in re.findall(r"^```python\n(.*?)^```", chapter, re.DOTALL | re.MULTILINE):
+        imports, call = example.split("\n\n")
+        names = {}
+        exec(imports, names)
+        critical.append({row["step"] for row in eval(call, names).view["rows"] if row["critical"]})
+    assert critical == [{"scale up", "redirect"}, {"серверы", "трафик"}]
 
 
 def test_a_usual_runbook_that_is_handed_in_opens_the_usual_panel():
