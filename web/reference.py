@@ -33,7 +33,7 @@ def build(target: Path) -> None:
     with tempfile.TemporaryDirectory() as temporary:
         work = Path(temporary).resolve()
         sources = work / "sources"
-        shutil.copytree(SOURCES, sources)
+        shutil.copytree(SOURCES, sources, ignore=shutil.ignore_patterns(".ipynb_checkpoints"))
         shutil.copyfile(tools.HERE / "page" / "icon.svg", sources / "icon.svg")
         for page in (*SOURCES.glob("*.md"), *GUIDES):
             (sources / page.name).write_text(with_site_links(page, site_repository()), encoding="utf-8")

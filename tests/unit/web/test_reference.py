@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import textwrap
@@ -141,10 +142,13 @@ def test_a_broken_cross_reference_fails_the_build(tmp_path, monkeypatch):
     for name in ("conf.py", "extension.py"):
         (sources / name).write_bytes((api_reference.SOURCES / name).read_bytes())
     (sources / "index.rst").write_text("Title\n=====\n\nSee :func:`faultlab.sim.explode`.\n")
+    # JupyterLab saves a copy of each page that it opens.
+    shutil.copytree(sources, sources / ".ipynb_checkpoints")
     monkeypatch.setattr(reference, "SOURCES", sources)
     monkeypatch.setattr(reference, "GUIDES", ())
-    with pytest.raises(SiteError, match=r"docs/reference/index.rst:4: .* not found: faultlab.sim.explode"):
+    with pytest.raises(SiteError, match=r"docs/reference/index.rst:4: .* not found: faultlab.sim.explode") as error:
         reference.build(tmp_path / "html")
+    assert ".ipynb_checkpoints" not in str(error.value)
     assert not (tmp_path / "html").exists()
 
 
