@@ -15,6 +15,7 @@ from faultlab.checks.judging.plans.design_parts import ORDINARY_MONTH, limit
 from faultlab.formatting import price
 from faultlab.i18n import N_, _
 from faultlab.models import backup_plan as model
+from faultlab.quantities import HOUR_S
 from faultlab.widgets.workbench.view import Box, Design, Lane, Requirement, View, Zone
 
 ALL_DATASETS = list(model.BANK)
@@ -102,6 +103,9 @@ def view(data: Any, scenario: str) -> View:
     # A label that also names the disaster has to be brief to fit on one line.
     requirements = list(_requirements(labeled, is_brief=len(disasters) > 1))
     lanes = _lanes(labeled)
+    if scenario in ("corruption", "ransomware"):
+        # A restore also discards the writes made since the incident.
+        lanes.append(Lane(_("Writes to redo"), [], lost_s=cases[0].disaster.since_h * HOUR_S, lost_target_s=0))
 
     is_optional = scenario in OPTIONAL
     story = report.summary(focus)
