@@ -61,7 +61,9 @@ def run_every_cell(chapter):
         chapter.unfold(cell)
         published = words(cell.locator(".shown").inner_text())
         old = cell.locator(".shown > *").element_handles()
-        shown = chapter.run(cell)
+        chapter.run(cell)
+        chapter.unfold(cell)  # The new output may have folded parts, as the published one did.
+        shown = words(cell.locator(".shown").inner_text())
         assert cell.locator(".error").all_inner_texts() == []
         assert not any(node.is_visible() for node in old)
         if cell.locator(".fl-recording").count():
