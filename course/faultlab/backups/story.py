@@ -34,7 +34,7 @@ def _parts_of_loss(found: Findings, case: Case, used: Copy) -> Iterator[tuple[st
     outcome, component = case.outcome, found.setup.component
     if outcome.way == model.SWITCH:
         yield _("replication lag"), outcome.loss_h
-    elif outcome.log and case.disaster.since_h:  # archiving went on after the incident, so the parts don't add up
+    elif outcome.log and case.disaster.since_h:  # archiving continued after the incident, so the parts don't add up
         yield _("unarchived log"), outcome.loss_h
     elif outcome.log:
         yield _("log interval"), outcome.log.every_h

@@ -180,7 +180,7 @@ class Service(ABC):
 
 
 class LoopThread(ABC):
-    """A server on an event loop in a thread of its own, which works beside the loop of a Jupyter kernel."""
+    """A server on an event loop in its own thread, so it can run alongside the loop of a Jupyter kernel."""
 
     _thread: threading.Thread | None = None
 

@@ -10,7 +10,7 @@
 4. A handler that raises violates "no handler fails", and its node is down.
 5. A crashed node keeps its disk. Messages to it wait; they are the slow ones, and a lost one is a budget's matter.
 6. A client makes its calls one after the other, to any of its nodes that is up. Its timeouts and retries play no part.
-7. Timers wait while `in_flight_max` or more messages are in flight, so that retries can't pile up without end. Nothing
+7. Timers wait while `in_flight_max` or more messages are in flight, so that retries can't pile up forever. Nothing
    is dropped: every schedule within the bound is also a schedule without it.
 
 A step of a schedule is a tuple: ("deliver", source, target, message), ("again", ...) for a duplicate, ("lose", ...)

@@ -12,7 +12,7 @@ translate: Callable[[str], str] = str
 
 
 def translated(text: str) -> str:
-    """Call the hook that's installed now. Importing `translate` by name could bind the one that it replaces."""
+    """Call the hook that's installed now. Importing `translate` by name could bind an earlier one."""
     return translate(text)
 
 

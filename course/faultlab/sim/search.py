@@ -214,7 +214,7 @@ class _Book:
         self._unproved: set[str] = set()
         # The properties that a run can avoid forever, but only unfairly.
         self.need_fairness: set[str] = set()
-        # By name: why a bound leaves a property open (rule 8), and the end of the run that it stopped, if there is one.
+        # By name: why a bound leaves a property open (rule 8), and the end of the stopped run, if there is one.
         self._held_back: dict[str, tuple[str, Any]] = {}
         # Most states differ only in the messages in flight. If no property reads those, one look covers them all.
         can_skip = all(isinstance(p, _IgnoresMessages) for p, _evaluator in self.single)
@@ -284,7 +284,7 @@ class _Book:
         return failing
 
     def end_of_run(self, state: State, bits: int, node: Any) -> None:
-        """A run may end here, or a bound keeps it from going on."""
+        """A run may end here, or a bound stops it."""
         for p in self.failing(bits):
             if not (bound := _stopping_bound(self.model, state)):
                 self.decide(p, VIOLATED, RUN_ENDED, node)
@@ -677,7 +677,7 @@ def _last_state(model: Any, actions: Sequence[Action]) -> State:
 
 
 def _explained(model: Any, p: Property, finding: Finding, last: State) -> str:
-    """The predicate's reason in the last state, how the run goes on from there, and whether a node stays down."""
+    """The predicate's reason in the last state, how the run continues, and whether a node stays down."""
     reasons = [_returned_reason(p.look(model.snapshot(last))[1])] if finding.status == VIOLATED else []
     if finding.because != RUN_ENDED:
         reasons.append(finding.because)

@@ -170,15 +170,15 @@ def _lockstep(herd: list[Call]) -> Judgments:
     if len(rounds) >= 10 and total_s < 0.025 * len(rounds):
         yield Kind.LOCKSTEP, _("Each caller retried at least 10 times in a row, with almost no wait.")
     elif total_s < 1:
-        yield None, _("The callers waited only {total} in all, which is too short to measure jitter.", **times)
+        yield None, _("The callers waited only {total} in total, which is too short to measure jitter.", **times)
     # Even 0.1 s of jitter comes this close by chance in fewer than one run in 1,000.
     elif spread_s <= min(0.01 * total_s, 0.02 * len(rounds) - 0.01) and apart_s <= 0.25:
-        yield Kind.LOCKSTEP, _("After waiting {total} in all, the callers were within {apart} of each other.", **times)
+        yield Kind.LOCKSTEP, _("After {total} of backoff, the callers were within {apart} of each other.", **times)
     elif apart_s < 0.15 * total_s:
         yield (
             None,
             _(
-                "After waiting {total} in all, the callers were {apart} apart, which could be slight jitter or a busy "
+                "After {total} of backoff, the callers were {apart} apart, which could be slight jitter or a busy "
                 "machine.",
                 **times,
             ),

@@ -15,7 +15,7 @@ FILE = Path(__file__).with_name("recording.json")
 
 
 def replay(client: object, deadline_s: float) -> Observations:
-    # An engineer on Windows mustn't get our recording for a function of their own that has the same name.
+    # On Windows, a user's function that happens to have the same name mustn't get our recording.
     if browser.IN_BROWSER:
         for run in load():
             if (run.client, run.deadline_s) == (name_of(client), deadline_s):

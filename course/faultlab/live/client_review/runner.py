@@ -26,9 +26,9 @@ READS = ("GET", "HEAD", "OPTIONS")
 # within 10 s of the deadline.
 OVERTIME_S, STARTUP_S = 2.0, 7.0
 BUSY_STARTUP_MAX_S = 120.0
-# Starting every process at once would blur the timing of those that are already retrying.
+# Starting all the processes together would blur the timing of those that are already retrying.
 STAGGER_S = 0.5
-HERD_WAITS_S = 3.25
+HERD_WAITS_S = 3.25  # enough to see waits of 1 s and 2 s
 START_FIRST = (Answer.HANG, Answer.DRIP, Answer.WAIT_LONG)  # the likeliest to use up the deadline
 
 
@@ -69,7 +69,7 @@ class _RunningCall:
 
     @property
     def allowance_s(self) -> float:
-        """How late a punctual call could look. Several processes may be exiting at once, on a machine that stalls."""
+        """How late a punctual call could look. The machine may stall, or several processes may exit together."""
         exit_s = self._runner.exit_s
         return 0.5 + exit_s + min(5 * exit_s, 1.0) + min(5 * self._lag_s, self._lag_s + 5)
 

@@ -1,4 +1,4 @@
-"""Draws a recovery: its objectives, its timeline, and what becomes of each copy. A review of backups uses it too."""
+"""Draws a recovery: its objectives, its timeline, and what happens to each copy. A review of backups uses it too."""
 
 import math
 from collections.abc import Collection, Iterable, Iterator, Sequence
@@ -70,7 +70,7 @@ def zone(place: str, cases: Sequence[Case], backups: Iterable[Box], places_used:
     disaster = cases[0].disaster
     boxes = list(backups)
     if place == model.HERE:
-        # The damaged data stays damaged, and the service comes back on the copy that `fate` marks as up.
+        # The live data is never repaired: the service comes back on the copy that `fate` marks as up.
         boxes.insert(0, Box(_("Live data"), changes=[(0, "down")], group=_("Runbook")))
     is_down = place in disaster.lost
     farther = model.PLACES[model.PLACES.index(place) + 1 :]
