@@ -118,6 +118,7 @@ class Program:
         self._paused: dict[Any, tuple[Any, Any]] = {}  # a paused call's key -> its queues of outcomes and events
         self._lanes = LanePool()
         self._thread_id = 0
+        self._interrupted_at: TracebackType | None = None
         tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
         self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, "subclass": _subclass, **tools, **objects}
         exec(_compile_prelude(prelude, False), self._namespace)
@@ -132,7 +133,8 @@ class Program:
                 self._wait(self._start(lambda: self._run_lines(lines), self._cpu_s), self._limit_s)
         except Stuck as error:
             if not learner_frames(error):
-                error.__traceback__ = self._stuck_traceback()
+                # The watchdog may have unwound the stuck thread just as the wait for it timed out.
+                error.__traceback__ = self._stuck_traceback() or self._interrupted_at
             return [*self._results, self._error_result(error)]
         finally:
             self._is_over = True
@@ -158,7 +160,8 @@ class Program:
             self._calls, self._raised = [], {}
             try:
                 self._results.append([encode(self._evaluate(line), _no_reference), None, self._calls])
-            except Stuck:
+            except Stuck as error:
+                self._interrupted_at = error.__traceback__
                 raise
             except BaseException as error:
                 self._results.append(self._error_result(error))
