@@ -1,7 +1,7 @@
 """Judges test cells ahead of their turn, and then assembles the result that judging them in order would give.
 
 A check always runs after exactly the learner's cells that are above it. What's skipped is the other checks, and a
-built-in check's verdict depends on those only once its task has hung (`hangs.py`). `assemble` is the ordinary in-order
+built-in check's verdict depends on those only once its task has hung. `assemble` is the ordinary in-order
 pass: it reuses the results that it's given, and judges everything else itself.
 """
 

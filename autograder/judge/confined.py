@@ -15,6 +15,7 @@ from typing import Any
 
 from autograder import sandbox
 from autograder.judge.runner import CellRun, WorkerFailed
+from faultlab.checks.judging.results.hangs import with_place
 from faultlab.checks.judging.subject import SubjectLost
 from faultlab.i18n import N_, _, ngettext
 
@@ -69,17 +70,13 @@ class ConfinedWorker:
             part = base64.b64encode(data[at : at + PART_BYTES]).decode()
             self._process.send({"op": "put", "name": name, "data": part})
 
-    def detect_hangs(self, limit_s: float) -> None:
-        """Report calls that are stuck (`hangs.py`). Call this before the first cell."""
-        self.send({"op": "detect_hangs", "limit_s": limit_s})
-
     def run_cell(self, source: str, timeout_s: float) -> CellRun:
         try:
             result = sandbox.run_cell(self._process, f"cell-{next(self._numbers)}", source, timeout_s)
         except sandbox.ProcessEnded as ended:
             return CellRun(lost=why(ended))
         error = f"{result.error['type']}: {result.error['message']}"[:500] if result.error else ""
-        return CellRun(_outputs(result), error)
+        return CellRun(_outputs(result), error, stopped=result.hang, stopped_line=result.stopped_line)
 
     def send(self, message: dict[str, Any]) -> None:
         try:
@@ -113,7 +110,7 @@ def _outputs(result: sandbox.CellResult) -> list[dict[str, Any]]:
             {
                 "output_type": "error",
                 "ename": result.error["type"][:200],
-                "evalue": result.error["message"][:2_000],
+                "evalue": with_place(result.error["message"][:2_000], result.hang if result.stopped_line else None),
                 "traceback": _shortened(result.error["traceback"][-8_000:]).split("\n"),
             }
         )

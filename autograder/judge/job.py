@@ -108,7 +108,7 @@ def versions() -> dict[str, str]:
     packages = ("checks", "live/postgres/untrusted", "models", "sim")
     package_root = Path(faultlab.__file__).parent
     paths = [path for package in packages for path in sorted((package_root / package).rglob("*.py"))]
-    paths += [Path(__file__).with_name(f"{name}.py") for name in ("job", "runner", "private", "hangs", "asserts")]
+    paths += [Path(__file__).with_name(f"{name}.py") for name in ("job", "runner", "private", "asserts")]
     digest = hashlib.sha256()
     for path in paths:
         digest.update(path.read_bytes())

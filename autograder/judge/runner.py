@@ -7,9 +7,9 @@ the worker over RPC.
 1. A test cell's source comes from the gradebook, never from the submission. A `check` call is parsed, not
    executed. A cell of assertions runs in the worker (`asserts.py`).
 2. Cells run in order, as in a notebook, so a test sees what the cells above it defined.
-3. A worker is *lost* if it hangs, dies, exceeds a limit, or breaks the protocol. The current check fails, and a new
-   worker replays the earlier cells, minus any statements that didn't finish. The task's later checks detect the same
-   kind of hang without waiting for the timeout (`hangs.py`).
+3. The worker stops code that hangs (`faultlab.sim.hangs`), which fails the current check, or skips one statement of a
+   cell. A worker is *lost* if it can't do that, or if it dies, exceeds a limit, or breaks the protocol. The current
+   check fails, and a new worker replays the earlier cells, minus any statements that didn't finish.
 4. Each submission has a time budget. Once it runs out, the remaining checks score zero and say why.
 5. A failure on our side, such as a check that crashes, is a "grader error": the cell is left for manual grading.
 6. The worker is untrusted, so its messages are validated against the protocol in `servant.py` before a check sees them.
@@ -28,11 +28,10 @@ from typing import Any, Protocol
 from autograder.context import override
 from autograder.judge import asserts, missing_names, postgres
 from autograder.judge import progress as judge_progress
-from autograder.judge.hangs import HangMonitor
 from autograder.judge.private import Private
 from autograder.sandbox.fair_time import Deadline
 from autograder.sandbox.process import deeper_than
-from autograder.sandbox.statements import statements
+from autograder.sandbox.statements import around, statements
 from autograder.sandbox.watch import patience
 from faultlab.authoring import plain_tests
 from faultlab.checks import judging
@@ -40,11 +39,14 @@ from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict
 from faultlab.checks.judging.caps import with_caps
 from faultlab.checks.judging.protocols.evidence import _PURE_RESULTS
 from faultlab.checks.judging.results.card import NOT_HERE
+from faultlab.checks.judging.results.hangs import with_place
 from faultlab.checks.judging.results.story import Event, Story
 from faultlab.checks.judging.subject import Ref, Subject, SubjectLost, named
 from faultlab.checks.judging.test_cells import NotATest, parse_test
+from faultlab.checks.judging.trial import TOO_SLOW
 from faultlab.i18n import N_, _, ngettext
 from faultlab.sim.countdown import TIMER
+from faultlab.sim.hangs import Hang
 from faultlab.sim.host import Outcome, Step
 
 EVENTS_KEPT_MAX = 300
@@ -88,6 +90,8 @@ class CellRun:
     outputs: list[dict[str, Any]] = field(default_factory=list)
     error: str = ""
     lost: str = ""
+    stopped: Hang | None = None  # where some code was stopped while the cell ran
+    stopped_line: int = 0  # the cell's own line, if that also ended the cell
 
 
 class Worker(Protocol):
@@ -136,10 +140,8 @@ class GuardedChannel:
         self._patience = 1.0  # what the callers' timeouts have already been scaled by
         self._messages_left = messages_max
         self._bytes_max = worker.received_bytes + bytes_max  # the worker's count includes earlier checks
-        self.hangs = HangMonitor()
 
     def send(self, message: dict[str, Any]) -> None:
-        self.hangs.sent(message)
         self._worker.send(message)
 
     def receive(self, timeout_s: float) -> dict[str, Any] | None:
@@ -154,7 +156,6 @@ class GuardedChannel:
             raise SubjectLost(_("it exceeded the limit on callbacks"))
         if self._worker.received_bytes > self._bytes_max:
             raise SubjectLost(_("it returned too much data"))
-        self.hangs.received(message)
         return message
 
     def _next_message(self, timeout_s: float) -> dict[str, Any] | None:
@@ -162,7 +163,7 @@ class GuardedChannel:
             raise SubjectLost(_("the check timed out"), timed_out=True)
         deadline = Deadline(timeout_s, self._patience)
         message = self._worker.receive(max(0.0, min(timeout_s, check_left_s)))
-        while self.hangs.is_report(message) or (message is None and timeout_s > _POLL_S_MAX):
+        while message is None and timeout_s > _POLL_S_MAX:
             if (left_s := min(deadline.left_s(), self._left_s())) <= 0:
                 return None
             message = self._worker.receive(left_s)
@@ -222,22 +223,15 @@ class _CellRunner:
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
         self.tally: Counter[str] = Counter()  # see `Subject._tally`
         self.hung_tasks: set[str] = set()  # tasks in which a check lost its worker, or the worker stopped a hang
+        self.has_seen_hang = False  # whether any cell or check has timed out, been stopped, or lost its worker
         self.unavailable: dict[str, str] = {}  # why a task can't run here, so that we try to install a server only once
         self._start_worker = start
         self._hash_seeds = hash_seeds
         self._worker: Worker | None = None
         self._workers_started = 0
-        self._detects_hangs = False
         self._replay_log: list[tuple[int, str]] = []  # the position and source of all code that finished
         # For each hash seed, a worker and the sources in the replay log that it has run.
         self._replicas: dict[str, tuple[Worker, list[str]]] = {}
-
-    def begin_check(self, task: str) -> None:
-        """Replace the worker unless it's the right kind: only tasks that have hung get hang detection."""
-        has_hung = task in self.hung_tasks
-        if self._detects_hangs != has_hung:
-            self._detects_hangs = has_hung
-            self.drop()
 
     @property
     def left_s(self) -> float:
@@ -256,11 +250,12 @@ class _CellRunner:
         self.sources[position] = source
         self._expire_memo()
         if self.left_s <= 0:
+            self.has_seen_hang = True
             self.judgement.skipped[position] = _("the submission ran out of time")
             return []
         run = self._run_in_worker(position, source)
-        salvaged = self._salvage(position, source) if run.lost else []
-        if run.error:
+        salvaged = self._salvage(position, source, run) if run.lost or run.stopped_line else []
+        if run.error and not run.stopped_line:
             self.judgement.errors[position] = run.error
         return run.outputs + salvaged
 
@@ -269,10 +264,14 @@ class _CellRunner:
         for key in self.memo.keys() - {_PURE_RESULTS}:
             del self.memo[key]
 
-    def _salvage(self, position: int, source: str) -> list[dict[str, Any]]:
-        """Run a lost cell's statements one at a time, to keep the definitions around the one that hangs."""
-        cell_statements = statements(source)
-        if len(cell_statements) <= 1:
+    def _salvage(self, position: int, source: str, first_run: CellRun) -> list[dict[str, Any]]:
+        """Run an unfinished cell's other statements one by one, to keep the definitions around the one that hangs."""
+        if parts := first_run.stopped_line and around(source, first_run.stopped_line):
+            finished, cell_statements = parts
+            self._replay_log += [(position, statement) for statement in finished]
+        elif len(cell_statements := statements(source)) > 1:
+            self.drop()  # it may have run some of them
+        else:
             return []
         outputs, losses = [], 0
         for statement in cell_statements:
@@ -290,23 +289,34 @@ class _CellRunner:
         self.sources[position] = ""
         self._expire_memo()
         if self.left_s <= 0:
+            self.has_seen_hang = True
             return "", _("the submission ran out of time")
         try:
             run = self._run_in_worker(position, statement)
         except SubjectLost as lost:
             return "", str(lost)
-        return run.error, run.lost
+        return run.error, run.lost or (self._why_stopped(run.stopped) if run.stopped else "")
+
+    def _why_stopped(self, hang: Hang) -> str:
+        is_learners = any(hang.code in source for source in self.sources.values())  # and not a hidden test's
+        return with_place(f"{_('it timed out')}.", hang if is_learners else None).removesuffix(".")
 
     def execute(self, position: int, source: str) -> CellRun:
-        return self.worker().run_cell(source, self._cell_timeout_s)
+        return self._note(self.worker().run_cell(source, self._cell_timeout_s))
 
     def _run_in_worker(self, position: int, source: str) -> CellRun:
-        run = self.execute(position, source)
+        run = self._note(self.execute(position, source))
         if run.lost:
             self.judgement.skipped[position] = run.lost
             self.drop()
+        elif run.stopped and run.stopped_line:
+            self.judgement.skipped[position] = self._why_stopped(run.stopped)
         else:
             self._replay_log.append((position, source))
+        return run
+
+    def _note(self, run: CellRun) -> CellRun:
+        self.has_seen_hang |= bool(run.lost or run.stopped)
         return run
 
     @property
@@ -321,10 +331,8 @@ class _CellRunner:
             self._worker = self._start_worker()
             self.judgement.restarts = self._workers_started
             self._workers_started += 1
-            if self._detects_hangs and hasattr(self._worker, "detect_hangs"):
-                self._worker.detect_hangs(self.limits.call_s)
             for position, source in list(self._replay_log):
-                run = self._worker.run_cell(source, self._cell_timeout_s)
+                run = self._note(self._worker.run_cell(source, self._cell_timeout_s))
                 if run.lost:
                     self.judgement.skipped[position] = run.lost
                     self._replay_log.remove((position, source))
@@ -339,7 +347,7 @@ class _CellRunner:
                 self._replicas[hash_seed] = (self._start_worker(hash_seed), [])
             worker, replayed = self._replicas[hash_seed]
             for _position, source in self._replay_log[len(replayed) :]:
-                run = worker.run_cell(source, self._cell_timeout_s)
+                run = self._note(worker.run_cell(source, self._cell_timeout_s))
                 if run.lost:
                     raise SubjectLost(run.lost)
                 replayed.append(source)
@@ -425,7 +433,6 @@ def _judge_test(cell: Cell, position: int, runner: _CellRunner, *, private: Priv
     try:
         # Without its hidden tests, a cell may have no assertions left.
         if plain_tests.is_plain(cell.source, needs_assertion=hidden):
-            runner.begin_check(task="")  # a plain test belongs to no task, so it runs without hang detection
             verdict = asserts.judge(str(cell.grade_id), cell.source, partial(runner.run_test, position))
             return _explain_missing_name(verdict, runner, objects=[])
         name, objects = parse_test(cell.source)
@@ -483,6 +490,7 @@ def _judge_check(
 ) -> Verdict:
     limits = runner.limits
     if runner.left_s <= 0:
+        runner.has_seen_hang = True
         text = N_(
             "This check was skipped because the submission exceeded its {seconds} s time limit. Look for slow code in "
             "the results above."
@@ -491,14 +499,13 @@ def _judge_check(
     task = check.name.partition(".")[0]
     if task in runner.unavailable:
         return Verdict(check.name, NOT_HERE, title=check.title, message=runner.unavailable[task])
-    runner.begin_check(task)
     try:
         worker = runner.worker()
     except SubjectLost as lost:
         return _unfinished_verdict(check, lost)
     time_scale = patience()
     deadline = Deadline(limits.check_s * time_scale, time_scale)
-    channels: list[GuardedChannel] = []  # the worker's channel, then those of its replicas
+    subjects: list[Subject] = []  # the worker's, then those of its replicas
 
     def left_s() -> float:
         return min(deadline.left_s(), runner.left_s)
@@ -506,10 +513,10 @@ def _judge_check(
     def connect(worker: Worker) -> Subject:
         channel = GuardedChannel(worker, runner.until, limits.messages_max, limits.bytes_max)
         channel._left_s, channel._patience = left_s, time_scale
-        channels.append(channel)
         answer_s, settle_s = limits.call_s * time_scale, limits.settle_s * time_scale
         subject = Subject(channel, answer_timeout_s=answer_s, settle_s=settle_s, patience=time_scale)
         subject._countdown = lambda seconds: Deadline(seconds, time_scale).left_s
+        subjects.append(subject)
         return subject
 
     def rerun_in_replicas(target: Ref, steps: Sequence[Step]) -> list[list[Outcome]]:
@@ -535,10 +542,11 @@ def _judge_check(
         verdict = replace(grader_error(check.name, f"{type(error).__name__}: {error}", check.title), lost=True)
     if verdict.status == NOT_HERE and task in postgres.TOPICS:
         runner.unavailable[task] = verdict.message
-    if verdict.lost or any(channel.hangs.stopped for channel in channels):
+    if verdict.lost or any(each.has_hung for each in subjects):
         runner.hung_tasks.add(task)
-    # If an abandoned call were reported as stuck later, the next check would get the blame.
-    if verdict.lost or (task in runner.hung_tasks and channels[0].hangs.running):
+    runner.has_seen_hang |= task in runner.hung_tasks or verdict.cause == TOO_SLOW
+    # A call that's still running could answer during the next check, or hold a lock that it needs.
+    if verdict.lost and (subject.is_busy or not subject.has_stopped_call):
         runner.drop()
     return verdict
 

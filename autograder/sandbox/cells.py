@@ -7,6 +7,9 @@ from autograder.sandbox import watch
 from autograder.sandbox.fair_time import Deadline
 from autograder.sandbox.kernel import NOTE_CHARS_MAX, NOTES_MAX
 from autograder.sandbox.process import LAUNCH_TIMEOUT_S, Message, ProcessEnded, SandboxedProcess
+from faultlab.sim import hangs
+
+GRACE = 1.1  # the worker stops a cell at its limit, and needs time to say so
 
 
 class _Note(NamedTuple):
@@ -27,15 +30,19 @@ class CellResult:
     stdout: str = ""
     stderr: str = ""
     notes: list[_Note] = field(default_factory=list)
+    hang: hangs.Hang | None = None  # where some code was stopped while the cell ran
+    stopped_line: int = 0  # the cell's own line, if that also ended the cell
 
 
 def run_cell(process: SandboxedProcess, id_: str, source: str, cell_wall_s: float) -> CellResult:
     """Run one cell. Raises ProcessEnded if it hangs, kills the process, or breaks the protocol."""
     patience = watch.patience()  # the caller has already scaled the limit by this
-    deadline = Deadline(cell_wall_s, patience)
+    deadline = Deadline(cell_wall_s * GRACE, patience)
     # These events reset the deadline, to exclude IPython's startup. Learners can forge them, so each works only once.
-    timeouts_s = {"starting": cell_wall_s + LAUNCH_TIMEOUT_S, "started": cell_wall_s}
-    process.send({"op": "run_cell", "id": id_, "source": source, "timeout_s": cell_wall_s})
+    timeouts_s = {"starting": cell_wall_s + LAUNCH_TIMEOUT_S, "started": cell_wall_s * GRACE}
+    process.send(
+        {"op": "run_cell", "id": id_, "source": source, "timeout_s": cell_wall_s, "cpu_s": cell_wall_s / patience}
+    )
     while True:
         message = process.receive(max(0.0, deadline.left_s()))
         if message is None:
@@ -63,4 +70,5 @@ def _cell_result(id_: str, message: Message) -> CellResult:
                 notes.append(_Note(*(str(part)[:NOTE_CHARS_MAX] for part in note)))
     ok = message.get("ok") is True and error is None
     stdout, stderr = str(message.get("stdout", "")), str(message.get("stderr", ""))
-    return CellResult(id_, ok=ok, error=error, stdout=stdout, stderr=stderr, notes=notes)
+    hang, line = hangs.parse(message.get("hang")), message.get("stopped_line")
+    return CellResult(id_, ok, error, stdout, stderr, notes, hang, line if hang and type(line) is int else 0)

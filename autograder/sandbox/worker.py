@@ -10,7 +10,8 @@ beside a learner's code.
    grade, so plain Python runs without it, up to the first cell that needs it. Then {"ev": "starting"} and
    {"ev": "started"} say what time is not the cell's.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
-4. {"op": "detect_hangs", "limit_s"}, sent before the first cell, turns on `kernel/hangs.py`.
+4. A cell that hangs or uses more than its "cpu_s" is stopped (`faultlab.sim.limit`). The answer's "hang" says where,
+   and "stopped_line" is the cell's own line, or 0 if the cell carried on, as it does after a node's handler hangs.
 5. Every other operation goes to the servant (`faultlab.checks.runtime.servant`), which calls the objects that the cells
    defined.
 6. It ends when its input ends.
@@ -32,12 +33,14 @@ import importlib.util
 import io
 import json
 import linecache
+import math
 import os
 import re
 import shutil
 import signal
 import sys
 import threading
+import time
 import traceback
 import types
 from typing import Any
@@ -56,6 +59,10 @@ KERNEL = "autograder.sandbox.kernel"
 OF_IPYTHON = frozenset({"get_ipython", "display", "In", "Out", "exit", "quit", "__IPYTHON__"})
 NOT_PLAIN = re.compile(r"IPython|__future__|\A\s*\w+(\s+[-./].*)?\s*\Z")
 _DEFERRED = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda, ast.GeneratorExp)
+
+
+class Stopped(BaseException):
+    """Unwinds a cell that hangs."""
 
 
 class Bounded(io.RawIOBase):
@@ -174,17 +181,23 @@ class Cells:
         self._link, self._out, self._err = link, out, err
         # Modules beside the cells may count on IPython too, and are not looked through.
         self.has_modules = False
-        self.hang_detector: Any = None
+        self._limit = sys.modules["faultlab.sim.limit"]
         self._shell: Any = None
         self._kernel = importlib.import_module(KERNEL)
         self._module = sys.modules["__main__"] = types.ModuleType("__main__")
         self.namespace = vars(self._module)
 
-    def run(self, id_: str, source: str, timeout_s: float = DEFAULT_TIMEOUT_S) -> dict[str, Any]:
+    def run(self, id_: str, source: str, timeout_s: float, cpu_s: float) -> dict[str, Any]:
         name = f"{CELL}{id_}>"
+        earlier_hang = self._limit.latest_hang
+        watchdog = self._limit.Watchdog(lambda: 1, cpu_s, math.inf, Stopped)
+        watchdog.limit_s = timeout_s
         try:
-            codes = None if self._shell or self.has_modules else plain_python(name, source, self.hang_detector)
-            error = self._run_in_shell(name, source, timeout_s) if codes is None else self._run_plain(codes)
+            codes = None if self._shell or self.has_modules else plain_python(name, source)
+            if codes is None:
+                self._start_shell()
+            with watchdog:
+                error = self._shell.execute(name, source, timeout_s) if codes is None else self._run_plain(codes)
         except _BaseException as strange:
             error = strange
         with contextlib.suppress(Exception):
@@ -200,6 +213,8 @@ class Cells:
             "stdout": self._out.take(),
             "stderr": self._err.take(),
             "notes": self._shell.notes if self._shell else [],
+            "hang": watchdog.hang or (None if self._limit.latest_hang is earlier_hang else self._limit.latest_hang),
+            "stopped_line": _line_in(name, error) if watchdog.hang and error else 0,
         }
 
     def _run_plain(self, codes: list[types.CodeType]) -> None:
@@ -218,19 +233,20 @@ class Cells:
         self._start_shell()
         return importlib.import_module("IPython.display").display(*values, **options)
 
-    def _run_in_shell(self, name: str, source: str, timeout_s: float) -> BaseException | None:
-        self._start_shell()
-        return self._shell.execute(name, source, timeout_s)
-
     def _start_shell(self) -> None:
         if self._shell is None:
             defined = dict(self.namespace)
             self._link.send({"ev": "starting"})
             self._shell = make_shell(self._module)
-            if self.hang_detector:
-                self._shell.ast_transformers.append(self.hang_detector)
             self._link.send({"ev": "started"})
             self.namespace.update(defined)
+
+
+def _line_in(name: str, error: BaseException) -> int:
+    """The line of the top-level statement that raised `error` in the cell `name`, or -1 if that's unknown."""
+    return next(
+        (line for frame, line in traceback.walk_tb(error.__traceback__) if frame.f_code.co_filename == name), -1
+    )
 
 
 def _needs_ipython(tree: ast.Module) -> bool:
@@ -244,13 +260,12 @@ def _needs_ipython(tree: ast.Module) -> bool:
     return bool(uses)
 
 
-def plain_python(name: str, source: str, transformer: ast.NodeTransformer | None = None) -> list[types.CodeType] | None:
+def plain_python(name: str, source: str) -> list[types.CodeType] | None:
     """A cell compiled: its statements, then the expression whose value it shows. None if it needs IPython."""
     try:
         tree = ast.parse(source, name)
         if NOT_PLAIN.search(source) or _needs_ipython(tree):
             return None
-        tree = transformer.visit(tree) if transformer else tree
         shows = tree.body and _isinstance(tree.body[-1], ast.Expr) and not source.rstrip().endswith(";")
         last = [compile(ast.Expression(tree.body.pop().value), name, "eval", dont_inherit=True)] if shows else []
         codes = [compile(tree, name, "exec", dont_inherit=True), *last]
@@ -318,6 +333,7 @@ def begin() -> tuple[Link, Cells, Any]:
     from faultlab.checks.runtime.servant import Servant
 
     importlib.import_module("faultlab.checks.runtime.program")
+    time.sleep = sys.modules["faultlab.sim.limit"].GuardedSleep()
     del sys.modules["faultlab.sim"]
     load_kernel(f"{here}/kernel")
     find_own_modules_last()
@@ -326,7 +342,7 @@ def begin() -> tuple[Link, Cells, Any]:
     return link, cells, Servant(link.send, cells.namespace.__getitem__)
 
 
-def _serve_steps(link: Link, cells: Cells, servant: Any, message: dict[str, Any] | None) -> dict[str, Any] | None:
+def _serve_steps(link: Link, servant: Any, message: dict[str, Any] | None) -> dict[str, Any] | None:
     """Run nodes' steps for as long as the judge asks for them, and return the first other message.
 
     Handing each message to a lane costs more than most handlers. They make no callbacks, so their lane can read the
@@ -337,8 +353,6 @@ def _serve_steps(link: Link, cells: Cells, servant: Any, message: dict[str, Any]
     def serve(request: dict[str, Any] | None) -> None:
         nonlocal following
         while request is not None and request["op"] in _STEPS:
-            if cells.hang_detector:
-                cells.hang_detector.operation = request["op"]
             servant.handle({**request, "alone": True})
             request = link.receive()
         following = request
@@ -360,20 +374,17 @@ def main() -> None:
         try:
             message = link.receive()
             if message is not None and message["op"] in _STEPS:
-                message = _serve_steps(link, cells, servant, message)
+                message = _serve_steps(link, servant, message)
             if message is None:
                 _exit(0)
             if message["op"] == "run_cell":
                 servant.forget_classes()
-                link.send(cells.run(message["id"], message["source"], message.get("timeout_s", DEFAULT_TIMEOUT_S)))
+                timeout_s = message.get("timeout_s", DEFAULT_TIMEOUT_S)
+                link.send(cells.run(message["id"], message["source"], timeout_s, message.get("cpu_s", timeout_s)))
             elif message["op"] == "put":
                 put(message["name"], message["data"])
                 cells.has_modules |= message["name"].endswith(".py")
-            elif message["op"] == "detect_hangs":
-                cells.hang_detector = importlib.import_module(f"{KERNEL}.hangs").Detector(link.send, message["limit_s"])
             else:
-                if cells.hang_detector:
-                    cells.hang_detector.operation = message["op"]
                 servant.handle(message)
         except _BaseException as error:
             link.leave_if_forked()
@@ -384,4 +395,5 @@ def main() -> None:
 
 
 if __name__ == "__main__":
+    __name__ = "autograder.sandbox.worker"  # a frame of `__main__` counts as the learner's
     main()

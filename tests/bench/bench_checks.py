@@ -6,6 +6,8 @@ nbgrader spends on a trivial notebook. The ledger's budget applies to each of it
 
 New checks mustn't make learners wait much longer either, so every exercise is also compared with an earlier release.
 
+An answer with an endless loop must not take much longer than a correct one. Add `loops` to run only that comparison.
+
 To run only some, name them: `make bench BENCH="checks 3.2 serializable"`. Add `growth` to run only the comparison with
 the earlier release, which is much quicker: `make bench BENCH="checks growth 3.2"`.
 """
@@ -19,6 +21,7 @@ from pathlib import Path
 import earlier_commit
 import goals
 import judge_solution
+import looping_answers
 import stock_nbgrader
 from cost import measure
 from judge_solution import LEDGER, ledger_designs
@@ -39,7 +42,9 @@ EXERCISES = sorted(path.stem for path in (ROOT / ASSIGNMENTS).glob("*.md") if pa
 BASELINE_COMMIT = "61bdc561"
 GROWTH_MAX = 1.5
 RUNS = 3  # they alternate, because a virtual machine's speed can change by more than GROWTH_MAX between two
-ONLY_GROWTH = "growth"
+ONLY_GROWTH, ONLY_LOOPS = "growth", "loops"
+LOOPS = ("spin", "condition", "count", "allocate", "swallow")  # from `looping_answers.HANGS`
+LOOP_COST_MAX = 2
 
 
 def cpu_s(*arguments: str, root: Path = ROOT) -> float:
@@ -74,13 +79,29 @@ def compare_with_peers(names: list[str]) -> None:
             goals.at_most(f"{LEDGER} with {name}, CPU time vs. stock nbgrader", ours_s / stock_s, BUDGETS[LEDGER])
 
 
+def compare_with_loops(exercises: list[str]) -> None:
+    """The exercises take turns with the kinds of loop, two each."""
+    for name in exercises:
+        correct_s = measure(ROOT, looping_answers.__file__, name, "none").cpu_s
+        for turn in (0, 1):
+            loop = LOOPS[(2 * EXERCISES.index(name) + turn) % len(LOOPS)]
+            looping_s = measure(ROOT, looping_answers.__file__, name, loop).cpu_s
+            print(f"{name}: {looping_s:.1f} s of CPU with the loop {loop!r}, and {correct_s:.1f} s without")
+            goals.at_most(f"{name}, CPU time with the loop {loop!r} vs. without", looping_s / correct_s, LOOP_COST_MAX)
+
+
 def main(arguments: list[str]) -> int:
-    prefixes = tuple(word for word in arguments if word != ONLY_GROWTH)
+    prefixes = tuple(word for word in arguments if word not in (ONLY_GROWTH, ONLY_LOOPS))
     names = [*EXERCISES, *ledger_designs()]
     if unknown := [word for word in prefixes if not any(name.startswith(word) for name in names)]:
         sys.exit(f"Nothing matches {unknown[0]}. Choose from {', '.join(names)}.")
     chosen = [name for name in names if name.startswith(prefixes or "")]
-    if exercises := [name for name in chosen if name in EXERCISES]:
+    exercises = [name for name in chosen if name in EXERCISES]
+    if ONLY_GROWTH not in arguments:
+        compare_with_loops(exercises)
+    if ONLY_LOOPS in arguments:
+        return goals.exit_status()
+    if exercises:
         compare_with_baseline(exercises)
     with_budget = [name for name in chosen if name in BUDGETS or name not in EXERCISES]
     if with_budget and ONLY_GROWTH not in arguments:

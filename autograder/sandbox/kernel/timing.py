@@ -4,6 +4,7 @@ IPython still parses the options and builds the result, so `-o` and `-v` give a 
 """
 
 import contextlib
+import math
 import signal
 import threading
 import time
@@ -12,6 +13,8 @@ import types
 from collections.abc import Iterator
 
 from IPython.core.magics import execution
+
+from faultlab.sim.limit import Watchdog
 
 RETRY_S = 0.1  # how long to postpone an interrupt that arrives during an import
 
@@ -53,7 +56,8 @@ def single_run(timeout_s: float) -> Iterator[types.SimpleNamespace]:
             if run.elapsed_s is None:
                 start_s = time.perf_counter()
                 try:
-                    with _time_limit(timeout_s):
+                    # With a watchdog of its own, a hang ends only this run, and not the cell.
+                    with _time_limit(timeout_s), Watchdog(lambda: 1, math.inf, math.inf, OutOfTime):
                         super().timeit(1)
                 except OutOfTime:
                     run.stopped = True

@@ -23,6 +23,7 @@ from collections.abc import Iterable, Mapping
 from functools import cached_property
 from random import Random
 
+from faultlab.sim import limit
 from faultlab.sim.classes import Classes
 from faultlab.sim.error_text import error_text, in_english
 from faultlab.sim.limit import HandlerTimeout
@@ -170,8 +171,8 @@ def made_by(factory: Factory) -> Node:
 def failure(handler: str, error: BaseException) -> Outcome:
     if isinstance(error, HandlerFailed):
         return error.outcome
-    if isinstance(error, HandlerTimeout):
-        return {"error": error_line(handler), "traceback": "", "endless": True}
+    if isinstance(error, HandlerTimeout) or isinstance(error.__context__, HandlerTimeout):
+        return {"error": error_line(handler, hang=json.dumps(limit.latest_hang)), "traceback": "", "endless": True}
     try:
         text = in_english(str(error))
     except Exception:
@@ -180,14 +181,16 @@ def failure(handler: str, error: BaseException) -> Outcome:
     return {"error": line, "traceback": _traceback(error)[-TRACEBACK_CHARS_MAX:]}
 
 
-def error_line(handler: str, exception: str = "", text: str = "") -> Message:
-    """Describe a handler's failure in one line. An empty `exception` means that it timed out.
+def error_line(handler: str, exception: str = "", text: str = "", hang: str = "null") -> Message:
+    """Describe a handler's failure in one line. An empty `exception` means that it timed out, at `hang` (in JSON).
 
     The result's `values` hold these arguments, so another process can rebuild it, and code can tell the cases apart."""
     handler = _one_line(handler, NAME_CHARS_MAX)
     exception = _one_line(exception, NAME_CHARS_MAX)
     if not exception:
-        return msg("{handler} ran too long and was stopped; check it for an infinite loop", handler=handler)
+        return msg(
+            "{handler} ran too long and was stopped; check it for an infinite loop", handler=handler, hang=hang[:1000]
+        )
     line = msg("{exception} in {handler}", exception=exception, handler=handler)
     shortened = _one_line(text, LINE_CHARS_MAX - len(line) - len(": "))
     if not shortened:

@@ -3,7 +3,8 @@
 Setting a timer for each handler would cost more than most handlers do. Instead, one monitor thread polls every
 `LOOK_S` seconds to see which handler is running. Once the same handler has used `work_s` of CPU time or `wait_s` of
 wall-clock time, the monitor raises an exception in the handler's thread. The CPU limit keeps a busy machine from
-causing timeouts, and the longer wall-clock limit catches a handler that's blocked.
+causing timeouts, and the longer wall-clock limit catches a handler that's blocked. Most hangs are recognized and
+stopped much sooner (`hangs.py`).
 
 How the exception is delivered depends on where the handler runs:
 
@@ -24,18 +25,22 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
+from itertools import takewhile
 from types import FrameType, TracebackType
 from typing import Any, TypeVar
 
-from faultlab.sim import lanes, ticks, unwinding
+from faultlab.sim import hangs, lanes, ticks, unwinding
 
 WORK_S = 1.0  # the default limit on CPU time
 WAIT_S = 8.0  # the default limit on wall-clock time
-LOOK_S = 0.1  # the polling interval
+LOOK_S = 0.02  # the polling interval
 REST_S = 1.0  # the grace period in which interrupted code can clean up
 
 Result = TypeVar("Result")
+
+latest_hang: hangs.Hang | None = None  # where a watchdog last stopped a call in this process, as a new object each time
 
 
 class HandlerTimeout(BaseException):
@@ -46,7 +51,8 @@ class Watchdog:
     """A context manager that raises `error` in any handler that runs too long on the current thread.
 
     `running()` must return a different number for each handler call, and None between calls, when no limit applies.
-    A handler that swallows `error` gets it again after half as much CPU time, and can't catch it the second time."""
+    A handler that swallows `error` gets it again after half as much CPU time, and can't catch it the second time.
+    `hang` is where the latest handler that it stopped had hung."""
 
     def __init__(
         self,
@@ -71,6 +77,9 @@ class Watchdog:
         self._to_raise = error
         self._previous_trace = sys.gettrace()
         self._replaced_trace = False
+        self._observer: hangs.Observer | None = None  # of the watched call; most return before they need one
+        self.limit_s = wait_s  # the real time that a handler has, which its caller may enforce instead
+        self.hang: hangs.Hang | None = None
 
     def __enter__(self) -> "Watchdog":
         self._caller = sys._getframe(1)
@@ -81,7 +90,7 @@ class Watchdog:
 
     def __exit__(self, *_exc_info: object) -> None:
         _monitor.remove(self)
-        self._caller, self._to_raise = None, self._error
+        self._caller, self._to_raise, self._observer = None, self._error, None
         if self._replaced_trace:
             sys.settrace(self._previous_trace)
         if self._signal is not None:
@@ -97,24 +106,58 @@ class Watchdog:
         if call is None:
             self._watched_call = None
             return
-        cpu_s, now_s = self._cpu_clock(), time.monotonic()
         if call != self._watched_call:
-            self._watched_call = call
-            self._interruptions = 0
-            self._started_cpu_s, self._started_s = cpu_s, now_s
+            self._watch(call)
             return
+        frames = self._frames()
         work_s = self._work_s * 0.5**self._interruptions
         wait_s = max(self._wait_s, REST_S) if self._interruptions else self._wait_s
-        if cpu_s - self._started_cpu_s > work_s or now_s - self._started_s > wait_s:
-            self._started_cpu_s, self._started_s = cpu_s, now_s
-            self._interrupt()
+        if self._cpu_clock() - self._started_cpu_s > work_s or time.monotonic() - self._started_s > wait_s:
+            self._interrupt(self._observed().blame(frames, self._work_s))
+        elif self._is_innermost() and (hang := self._observed().look(frames)) and self._running() == call:
+            lock = hangs.awaited_lock(frames[0]) if hang.kind == hangs.LOCK and self._signal is None else None
+            self._interrupt(hang)
+            if lock is not None:
+                with suppress(RuntimeError):
+                    lock.release()  # the thread takes it again, and only then can the exception arrive
 
-    def _interrupt(self) -> None:
+    def time_out(self) -> None:
+        """Interrupt the handler, for a caller that keeps the time itself and has waited for `limit_s`."""
+        with _monitor.lock:
+            if self in _monitor.watchdogs and self.hang is None:
+                self._interrupt(self._observed().blame(self._frames(), self.limit_s))
+
+    def _is_innermost(self) -> bool:
+        return _innermost(self._thread_id, self._lane) is self
+
+    def _watch(self, call: int | None) -> None:
+        self._watched_call, self._interruptions, self._observer = call, 0, None
+        self._started_cpu_s, self._started_s = self._cpu_clock(), time.monotonic()
+
+    def _observed(self) -> hangs.Observer:
+        observer = self._observer = self._observer or hangs.Observer(self._cpu_clock)
+        return observer
+
+    def _frames(self) -> list[FrameType]:
+        is_here = self._thread_id == threading.get_ident()
+        top = sys._getframe() if is_here else sys._current_frames().get(self._thread_id)
+        return hangs.learner_frames(takewhile(lambda frame: frame is not self._caller, unwinding.stack(top)))
+
+    def _record(self, hang: hangs.Hang | None) -> type[BaseException]:
+        """Count an interruption, and return the exception for it."""
+        global latest_hang
+        self._started_cpu_s, self._started_s = self._cpu_clock(), time.monotonic()
         self._interruptions += 1
         self._to_raise = self._error
-        if self._interruptions > 1:  # the handler swallowed the first exception
+        if self._interruptions == 1:
+            self.hang = latest_hang = hang or hangs.NOWHERE._replace()
+        else:  # the handler swallowed the first exception
             self._to_raise = unwinding.uncatchable(self._error, self._caller)
             self._replaced_trace = True
+        return self._to_raise
+
+    def _interrupt(self, hang: hangs.Hang | None) -> None:
+        self._record(hang)
         self._signal_pending = True
         if self._signal is not None:
             signal.pthread_kill(self._thread_id, self._signal)
@@ -135,6 +178,43 @@ class Watchdog:
         # The handler may have returned since the signal was sent.
         if self._running() is not None:
             raise self._to_raise
+
+
+def _innermost(thread_id: int, lane: int) -> Watchdog | None:
+    for watchdog in reversed([*_monitor.watchdogs]):
+        if watchdog._thread_id == thread_id and watchdog._lane == lane and watchdog._running() is not None:
+            return watchdog
+    return None
+
+
+def _guarding() -> Watchdog | None:
+    """Return the watchdog of the code that calls this, which the monitor may not have looked at yet."""
+    watchdog = _innermost(threading.get_ident(), lanes.now())
+    if watchdog and (call := watchdog._running()) != watchdog._watched_call:
+        watchdog._watch(call)
+    return watchdog
+
+
+def _on_line(frame: FrameType, line: int) -> None:
+    if (watchdog := _guarding()) and (hang := watchdog._observed().on_line(frame, line)):
+        raise watchdog._record(hang)
+
+
+hangs.listen(_on_line)
+
+
+class GuardedSleep:
+    """A `time.sleep` that stops a call which would sleep past its limit. Nothing could interrupt the sleep itself.
+
+    Like the original, and unlike a function, it doesn't become a method when it's stored in a class."""
+
+    def __init__(self) -> None:
+        self._sleep, self.__name__ = time.sleep, "sleep"
+
+    def __call__(self, seconds: float, /) -> None:
+        if (watchdog := _guarding()) and seconds > watchdog.limit_s and (frames := watchdog._frames()):
+            raise watchdog._record(hangs.hang_at(hangs.SLEEP, frames[0]))
+        self._sleep(seconds)
 
 
 def _signals_reach_this_thread() -> bool:
@@ -160,39 +240,41 @@ class _Monitor:
     """Polls all the process's watchdogs from one thread, which sleeps while there are none. A browser uses ticks."""
 
     def __init__(self) -> None:
-        self._lock = threading.Lock()
+        self.lock = threading.Lock()
         self._active = threading.Event()
-        self._watchdogs: set[Watchdog] = set()
+        self.watchdogs: dict[Watchdog, None] = {}  # outermost first
         self._thread: threading.Thread | None = None
 
     def add(self, watchdog: Watchdog) -> None:
-        with self._lock:
-            if ticks.NEEDED and not self._watchdogs:
+        with self.lock:
+            if ticks.NEEDED and not self.watchdogs:
                 ticks.begin(self._poll)
-            self._watchdogs.add(watchdog)
+            self.watchdogs[watchdog] = None
             if not self._active.is_set():  # cheaper than `set`, which takes a lock
                 self._active.set()
             if not ticks.NEEDED and self._thread is None:
-                self._thread = threading.Thread(target=self._poll_forever, daemon=True, name="handler watchdog")
-                self._thread.start()
+                thread = threading.Thread(target=self._poll_forever, daemon=True, name="handler watchdog")
+                with suppress(RuntimeError):  # no thread is available, so the next call tries again
+                    thread.start()
+                    self._thread = thread
 
     def remove(self, watchdog: Watchdog) -> None:
-        with self._lock:
-            self._watchdogs.discard(watchdog)
-            if ticks.NEEDED and not self._watchdogs:
+        with self.lock:
+            self.watchdogs.pop(watchdog, None)
+            if ticks.NEEDED and not self.watchdogs:
                 ticks.end(self._poll)
 
     def _poll_forever(self) -> None:
         while True:
             self._active.wait()
             time.sleep(LOOK_S)
-            with self._lock:
-                if not self._watchdogs:  # not in `remove`, which the grader calls thousands of times a second
+            with self.lock:
+                if not self.watchdogs:  # not in `remove`, which the grader calls thousands of times a second
                     self._active.clear()
                 self._poll()
 
     def _poll(self) -> None:
-        for watchdog in [*self._watchdogs]:
+        for watchdog in [*self.watchdogs]:
             watchdog.look()
 
 

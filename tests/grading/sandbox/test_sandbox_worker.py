@@ -211,7 +211,7 @@ def test_threads_left_running_end_with_the_process(box: Sandbox) -> None:
 
 
 def test_a_worker_that_is_told_too_much_at_once_does_not_block_the_judge(worker: SandboxedProcess) -> None:
-    worker.send({"op": "run_cell", "id": "x", "source": "while True: pass"})
+    worker.send({"op": "run_cell", "id": "x", "source": "sum(range(10**12))"})
     with pytest.raises(ProcessEnded) as end:
         worker.send({"op": "run_cell", "id": "y", "source": "x" * 10_000_000}, timeout_s=0.3)
     assert end.value.reason == "protocol"

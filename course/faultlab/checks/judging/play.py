@@ -22,6 +22,7 @@ from faultlab.checks.judging.results.card import (
     Schedule,
     Verdict,
 )
+from faultlab.checks.judging.results.hangs import with_place
 from faultlab.checks.judging.results.side_by_side import bounded
 from faultlab.checks.judging.shrinker import OutOfBudget, Shrinker
 from faultlab.checks.judging.subject import Ref, Subject, SubjectError, SubjectLost
@@ -141,7 +142,7 @@ def play_once(
 ) -> Verdict:
     """The verdict on one schedule, which may be one of the cases of `batch`."""
     verdict = Verdict(check.name, WRONG, schedule=schedule, seed=seed, hidden=hidden, title=check.title)
-    trial = None
+    trial = subject.hang = None
     try:
         subject.forget()
         trial = Trial(subject, objects, seed, hidden)
@@ -184,6 +185,7 @@ def play_once(
     if verdict.status != RIGHT and trial is not None and trial.trace is not None:
         verdict.trace, verdict.at = _kept(trial.trace, trial.at)
     if verdict.status in (WRONG, PARTLY) and trial is not None:
+        verdict.message = with_place(verdict.message, subject.hang)
         verdict.traceback = verdict.traceback or trial.traceback
         verdict.log, verdict.cause = trial.log, trial.cause
         if trial.cause == _MINIMIZED:

@@ -8,15 +8,19 @@ An instructor's check can instead state properties, for `search` to model-check 
 `words` then maps each property's name to the message, in the learner's language, that explains its violation.
 """
 
+import json
 from collections import Counter
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, NoReturn
 
 from faultlab.checks.judging.protocols.evidence import Cause
+from faultlab.checks.judging.results.hangs import with_place
 from faultlab.checks.judging.subject import Ref
 from faultlab.checks.judging.trial import Trial
 from faultlab.i18n import N_, _, number
+from faultlab.sim import hangs
 from faultlab.sim.cluster import NO_FAILURE
 from faultlab.sim.explore import Exploration
 from faultlab.sim.messages import Message
@@ -132,5 +136,8 @@ def _event_limit_message(trace: Trace) -> str:
 def _handler_error_message(node: str, error: str) -> str:
     if isinstance(error, Message) and "exception" not in error.values:  # it timed out
         text = N_("Node {node}: {handler} ran too long and was stopped. Check it for an infinite loop.")
-        return _(text, node=node, handler=error.values["handler"])
+        hang = None
+        with suppress(KeyError, ValueError, RecursionError):  # it comes from the learner's process
+            hang = hangs.parse(json.loads(str(error.values["hang"])))
+        return with_place(_(text, node=node, handler=error.values["handler"]), hang)
     return _("Node {node} raised {error}.", node=node, error=said(error))

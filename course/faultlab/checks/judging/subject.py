@@ -29,7 +29,7 @@ from faultlab.checks.runtime.shapes import _pack_step
 from faultlab.checks.runtime.wire import TEXT_MAX, Message, decode, encode
 from faultlab.errors import FaultlabError
 from faultlab.i18n import _
-from faultlab.sim import host, lanes
+from faultlab.sim import hangs, host, lanes
 from faultlab.sim.codec import PACK_ROOM
 from faultlab.sim.compact import Decoder
 
@@ -42,6 +42,7 @@ STEPS_MAX, STEPS_ROOM = 256, 1_000_000
 # A call may wait for a lock just briefly, so it has to be seen there several times.
 _PROBES, _PROBE_S = 3, 0.001
 _CONSTANTS_MAX = 100
+_STOP_S = 0.5  # how long a call that's late gets to unwind
 # For `LocalChannel`: a shorter timeout is only a poll, and between these shares of a CPU, code counts as starved.
 _POLL_MAX_S, _WAITS_MAX = 0.5, 8
 _BLOCKED_SHARE, _FULL_SHARE = 0.05, 0.9
@@ -53,6 +54,10 @@ class SubjectLost(host.Abort):
     def __init__(self, message: str, timed_out: bool = False) -> None:
         super().__init__(message)
         self.timed_out = timed_out
+
+
+class CallStopped(SubjectLost):
+    """A call hung and was stopped, so its process can still be used."""
 
 
 @dataclass(frozen=True, repr=False)
@@ -244,6 +249,9 @@ class Subject:
         # Results that later checks of the same code can reuse. Whoever changes the code must clear this.
         self.memo: dict[Any, Any] = {}
         self._tally: Counter[str] = Counter()  # what the hidden cases have put the code through (`stress.py`)
+        self.hang: hangs.Hang | None = None  # where the learner's code was last stopped, for the verdict to name
+        self.has_hung = False
+        self.has_stopped_call = False
         self._used = True
         if isinstance(channel, LocalChannel):
             channel.take = self._take
@@ -255,6 +263,11 @@ class Subject:
         if self._used:
             self._used = False
             self._channel.send({"op": "forget"})
+
+    @property
+    def is_busy(self) -> bool:
+        """Whether a call of this trial hasn't ended."""
+        return bool(self._pending)
 
     def _changed_shared_state(self) -> list[str]:
         """Name the globals, class attributes, and default arguments that the code has changed since `forget`."""
@@ -374,6 +387,7 @@ class Subject:
         pending = self._pending[number] = Pending(self, number, label, of_steps=of_steps)
         if not of_steps:
             self.watch("call", lane=number, label=label)
+            message = {**message, "limit_s": self.answer_timeout_s / self.patience}
         self._send({**message, "id": number, "target": target.wire()})
         return pending
 
@@ -398,10 +412,21 @@ class Subject:
             self._take(message)
 
     def _late(self, pending: Pending) -> SubjectLost:
+        """Try to stop a call that has run out of time, and to learn where it was."""
         seconds = f"{self.answer_timeout_s / self.patience:g}"
-        return SubjectLost(
-            _("{call} did not return within {seconds} s", call=pending.label, seconds=seconds), timed_out=True
-        )
+        text = _("{call} did not return within {seconds} s", call=pending.label, seconds=seconds)
+        self.has_hung = True
+        left_s = self._countdown(min(_STOP_S * self.patience, self.answer_timeout_s))
+        try:
+            if not pending.of_steps and pending.number > 0 and not lanes.are_stacks():
+                self._send({"op": "stop", "lane": pending.number})
+                while (left := left_s()) > 0 and (message := self._channel.receive(left)):
+                    self._take(message)
+        except CallStopped:
+            return CallStopped(text, timed_out=True)
+        except SubjectLost:
+            pass
+        return SubjectLost(text, timed_out=True)
 
     @staticmethod
     def _value(outcome: Outcome) -> Any:
@@ -466,10 +491,15 @@ class Subject:
             raise _no_answer() from error
         for call in scripted:
             self._replay(*call)
+        if "hang" in message and (waits or (lane and -lane in self._pending)):
+            self.hang, self.has_hung = hangs.parse(message["hang"]), True
         if outcome is not None:
             pending = self._pending.pop(lane, None)
             if pending is None:
                 return
+            if "stopped" in message:
+                self.has_stopped_call = True
+                raise CallStopped(_("{call} did not return", call=pending.label), timed_out=True)
             pending.outcome = outcome
             if not of_steps and pending.number > 0:
                 self.watch("done", lane=lane, label=pending.label, outcome=outcome)

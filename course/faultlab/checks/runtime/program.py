@@ -35,7 +35,7 @@ from faultlab import errors
 from faultlab.checks.runtime import sharing
 from faultlab.checks.runtime.lane_pool import LanePool
 from faultlab.checks.runtime.wire import CASE_FILE, _exception_parts, encode, learner_frames
-from faultlab.sim import lanes, ticks, unwinding
+from faultlab.sim import hangs, lanes, limit, ticks, unwinding
 from faultlab.sim.limit import Watchdog
 
 _COMPUTING_SHARE_MIN = 0.05  # a line that uses less of a CPU than this counts as blocked
@@ -46,6 +46,8 @@ ERRORS = {name: value for name, value in vars(errors).items() if isinstance(valu
 
 class Stuck(BaseException):
     """A line didn't return. Neither this nor `TooManyCalls` is an Exception, so a retry loop won't swallow them."""
+
+    hang: hangs.Hang
 
 
 class TooManyCalls(BaseException):
@@ -119,6 +121,7 @@ class Program:
         self._lanes = LanePool()
         self._thread_id = 0
         self._interrupted_at: TracebackType | None = None
+        self._watchdogs: list[Watchdog] = []  # of the threads that are in a call, or were stopped in one
         tools = {"clock": self._clock, "stub": self.stub, "spy": self.spy, "begin": self.begin, "finish": self.finish}
         self._namespace = {**ERRORS, "inf": math.inf, "nan": math.nan, "subclass": _subclass, **tools, **objects}
         exec(_compile_prelude(prelude, False), self._namespace)
@@ -135,6 +138,9 @@ class Program:
             if not learner_frames(error):
                 # The watchdog may have unwound the stuck thread just as the wait for it timed out.
                 error.__traceback__ = self._stuck_traceback() or self._interrupted_at
+            if self._watchdogs and not self._paused:
+                self._watchdogs[-1].time_out()
+            error.hang = limit.latest_hang = self._hang() or _last_line(error)
             return [*self._results, self._error_result(error)]
         finally:
             self._is_over = True
@@ -142,6 +148,9 @@ class Program:
             for outcomes, _events in list(self._paused.values()):
                 outcomes.put(None)
         return self._results
+
+    def _hang(self) -> hangs.Hang | None:
+        return next((watchdog.hang for watchdog in [*self._watchdogs] if watchdog.hang), None)
 
     def _stuck_traceback(self) -> TracebackType | None:
         """Build a traceback from the stuck thread's stack, since a timeout's own shows only the waiting thread."""
@@ -159,14 +168,18 @@ class Program:
                 return
             self._calls, self._raised = [], {}
             try:
-                self._results.append([encode(self._evaluate(line), _no_reference), None, self._calls])
+                result = [encode(self._evaluate(line), _no_reference), None, self._calls]
             except Stuck as error:
                 self._interrupted_at = error.__traceback__
                 raise
             except BaseException as error:
-                self._results.append(self._error_result(error))
+                result = self._error_result(error)
                 if isinstance(error, (InvalidCase, lanes.NoLanes, sharing.SharedData)):
+                    self._results.append(result)
                     return
+            if self._hang():  # the learner's code caught `Stuck`
+                raise Stuck
+            self._results.append(result)
 
     def _evaluate(self, line: str) -> Any:
         if line.startswith(sharing.TWIN):
@@ -263,8 +276,15 @@ class Program:
         return self._wait(events)
 
     def _run_with_watchdog(self, function: Callable[[], Any], work_s: float) -> Any:
-        with Watchdog(lambda: len(self._results), work_s, math.inf, Stuck):
-            return function()
+        watchdog = Watchdog(lambda: len(self._results), work_s, math.inf, Stuck)
+        watchdog.limit_s = self._limit_s
+        self._watchdogs.append(watchdog)
+        try:
+            with watchdog:
+                return function()
+        finally:
+            if watchdog.hang is None:
+                self._watchdogs.remove(watchdog)
 
     def _start(self, function: Callable[[], Any], work_s: float, events: Any = None) -> Any:
         """Run `function` in a thread. The returned queue gets its (value, error)."""
@@ -300,6 +320,11 @@ class Program:
 
     def _timeout_s(self, limit_s: float | None) -> float:
         return limit_s if limit_s and not self._paused else self._blocked_s
+
+
+def _last_line(error: Stuck) -> hangs.Hang:
+    frames = hangs.learner_frames(frame for frame, _line in walk_tb(error.__traceback__))
+    return hangs.hang_at(hangs.LATE, frames[-1]) if frames else hangs.NOWHERE._replace()
 
 
 def _return_or_raise(outcome: Any) -> Any:

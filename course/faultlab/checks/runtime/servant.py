@@ -34,6 +34,7 @@ Messages to the servant
     {"op": "world", "id", "target", "steps"}                     steps of a world's nodes: see `world_steps.py`
     {"op": "reply", "ask", "value"} or {..., "error"}            answers a callback
     {"op": "probe", "lane"}                                      whether that call waits for a lock; done as id -lane
+    {"op": "stop", "lane"}                                       interrupts that call; done as id -lane, with its "hang"
     {"op": "leftovers", "id"}                                    names the shared state that has changed, in "outcomes"
     {"op": "constants", "id", "target"}                          lists the numbers in its code, in "outcomes"
     {"op": "forget"}                                             drops the last trial's references and resets that state
@@ -42,12 +43,14 @@ Messages from the servant
     {"ev": "done", "id", "value"} or {..., "error"}              a call ended
     {"ev": "done", "id", "outcomes"} or {..., "error"}           outcomes, packed, of the first one or more of the steps
 Any message to the servant may have "now", the trial's time. Any from it may have "scripted", the calls that scripts
-have answered since the last one, each as [handle, args].
+have answered since the last one, each as [handle, args]. A call has "limit_s", how long the judge will wait. Its "done"
+has "hang" (`sim/hangs.py`) if some code was stopped meanwhile, and "stopped" instead of a value if the call itself was.
 """
 
 from __future__ import annotations
 
 import itertools
+import math
 import queue
 import sys
 import threading
@@ -63,7 +66,7 @@ from faultlab.checks.runtime.scripts import Script, Scripts
 from faultlab.checks.runtime.shapes import _unpack_step
 from faultlab.checks.runtime.transfer import opaque
 from faultlab.checks.runtime.wire import Message, decode, describe_exception, encode, exception_class
-from faultlab.sim import lanes, ticks, unwinding
+from faultlab.sim import lanes, limit, ticks, unwinding
 from faultlab.sim.codec import (
     PACK_ROOM,
     Classes,
@@ -119,6 +122,10 @@ class _TooLate(BaseException):
     """A call does not return."""
 
 
+class _Stopped(BaseException):
+    """Unwinds a call that hangs."""
+
+
 class UnknownName(LookupError):
     """The learner's code defines no object of that name."""
 
@@ -145,6 +152,7 @@ class Servant:
         self._waiting: dict[int, Any] = {}
         self._lane = lanes.Local()
         self._threads: dict[int, threading.Thread] = {}  # by the call that each is running
+        self._watchdogs: dict[int, Watchdog] = {}  # likewise
         self._idle: list[Any] = []
         self._lock = threading.Lock()
 
@@ -166,6 +174,11 @@ class Servant:
             case "probe":
                 thread = self._threads.get(message["lane"])
                 self._send({"ev": "done", "id": -message["lane"], "value": bool(thread and _waits_for_lock(thread))})
+            case "stop":
+                with self._sending:  # the judge stops listening once the call has answered
+                    if watchdog := self._watchdogs.get(message["lane"]):
+                        watchdog.time_out()
+                    self._send({"ev": "done", "id": -message["lane"], "hang": list((watchdog and watchdog.hang) or ())})
             case _ if message.get("alone"):
                 self._send_if_any(self._answer(message))
             case _:
@@ -222,6 +235,7 @@ class Servant:
     def _carried_out(self, message: Message) -> Message:
         self._lane.id = message["id"]
         answer = {"ev": "done", "id": message["id"]}
+        earlier_hang = limit.latest_hang
         try:
             if message["op"] == "steps":
                 answer["outcomes"] = self._steps(message["target"], message["steps"])
@@ -231,13 +245,32 @@ class Servant:
                 answer["outcomes"] = self._leftovers.changed()
             elif message["op"] == "constants":
                 answer["outcomes"] = constants_in(self._reference(message["target"]))
-            else:
+            elif message["op"] == "program":
                 answer["value"] = self._carry_out(message)
+            else:
+                answer |= self._watched(message)
         except _TooLate:
             raise
         except BaseException as error:
             answer["error"] = describe_exception(error, self._keep)
+        if limit.latest_hang is not earlier_hang:
+            answer.setdefault("hang", list(limit.latest_hang or ()))
         return answer
+
+    def _watched(self, message: Message) -> Message:
+        """Carry out a call. One that was stopped has no result, even if it caught the exception and returned."""
+        # The judge keeps the time, since a call may wait for it in a callback.
+        watchdog = self._watchdogs[message["id"]] = Watchdog(lambda: 1, math.inf, math.inf, _Stopped)
+        watchdog.limit_s = message.get("limit_s", math.inf)
+        try:
+            with watchdog:
+                result = {"value": self._carry_out(message)}
+        except BaseException:
+            if watchdog.hang is None:
+                raise
+        finally:
+            self._watchdogs.pop(message["id"], None)
+        return {"stopped": True, "hang": list(watchdog.hang)} if watchdog.hang else result
 
     def _carry_out(self, message: Message) -> Any:
         """What comes of a call, of reading an attribute or the object itself, encoded."""

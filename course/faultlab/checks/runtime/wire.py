@@ -13,6 +13,7 @@ from contextlib import suppress
 from typing import Any
 
 from faultlab import errors
+from faultlab.sim import hangs, limit
 from faultlab.sim.codec import INT_BITS_MAX, TOO_LARGE_NUMBER, NotPlain
 
 DEPTH_MAX = 40
@@ -23,7 +24,12 @@ FORMATTED_MAX = 256
 _ATTRIBUTES_MAX, _MESSAGE_CHARS_MAX = 50, 2_000  # of an exception
 CASE_FILE = "<test case>"
 _OWN_MODULES = ("wire", "servant", "payment_world", "sharing", "program", "lane_pool", "sql_client", "sql_service")
-_OWN_FILES = (CASE_FILE, *(f"{__file__.removesuffix('wire.py')}{name}.py" for name in _OWN_MODULES))
+_OWN_FILES = (
+    CASE_FILE,
+    hangs.__file__,
+    limit.__file__,
+    *(f"{__file__.removesuffix('wire.py')}{name}.py" for name in _OWN_MODULES),
+)
 Message = dict[str, Any]
 _ATOMS = frozenset({type(None), bool, int, float, str})
 CONTAINERS = (list, tuple, set, frozenset, dict)

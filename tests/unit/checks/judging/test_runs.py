@@ -124,7 +124,9 @@ def test_a_handler_that_does_not_return_is_named():
                 pass
 
     found = searched(Endless, SOMEBODY)
-    assert found.message == "Node A: on_timer ran too long and was stopped. Check it for an infinite loop."
+    assert found.message.startswith(
+        "Node A: on_timer ran too long and was stopped. Check it for an infinite loop. The loop"
+    )
 
 
 def test_a_handler_that_is_not_written_is_no_attempt():

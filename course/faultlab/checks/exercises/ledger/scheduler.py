@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, NamedTuple, Self
 from faultlab.checks.exercises.ledger.lane import Lane, Processor
 from faultlab.checks.exercises.ledger.racing import Race, Scheduler, never_released
 from faultlab.checks.exercises.ledger.steps import Call, Event, Outcome, Statement, shorten
-from faultlab.checks.judging.subject import Gate, LocalChannel, Pending, Ref, SubjectError, SubjectLost
+from faultlab.checks.judging.subject import CallStopped, Gate, LocalChannel, Pending, Ref, SubjectError, SubjectLost
 from faultlab.checks.judging.trial import Failed, NotHere, Trial
 from faultlab.i18n import N_, _
 from faultlab.live.postgres import untrusted
@@ -84,7 +84,8 @@ class Run:
             self.restart()
         finally:
             # A loop must not outlive its run, even after a kernel interrupt. The grader kills a lost process itself.
-            if not isinstance(error, SubjectLost) or isinstance(self._subject._channel, LocalChannel):
+            is_lost = isinstance(error, SubjectLost) and not isinstance(error, CallStopped)
+            if not is_lost or isinstance(self._subject._channel, LocalChannel):
                 with self._supervised():
                     self._subject.attempt(SERVICE, "_stop_all")
 

@@ -29,7 +29,7 @@ from faultlab.checks.runtime import sharing
 from faultlab.checks.runtime.sharing import TWIN
 from faultlab.formatting import seconds
 from faultlab.i18n import N_, _
-from faultlab.sim import lanes
+from faultlab.sim import hangs, lanes
 from faultlab.sim.lanes import NoLanes
 
 SEEDS = 20  # for the hidden cases
@@ -496,6 +496,7 @@ class Engine:
             t.log[1 : 2 - LOG_LINES_MAX] = [["...", ""]]  # keep the first line and the last ones
         last, _at_s = shown[-1]
         errors = [part.error for part in (last.then, last) if part and part.error and part.error.raised_by is None]
+        t.subject.hang = next((hangs.parse(error.attrs.get("hang")) for error in errors if error.type == "Stuck"), None)
         for error in errors:
             if error.is_a("NotImplementedError"):
                 # An earlier step's bug can lead here, and then the sidebar shows what should have happened instead.
