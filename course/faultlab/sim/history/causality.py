@@ -42,11 +42,12 @@ TR-180-88, 1988.
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from faultlab.sim.history.operations import History
-from faultlab.sim.history.registers import Registers, bits, circle, closed, peel, resolved
+from faultlab.sim.history.registers import Registers, Witnesses, bits, circle, closed, peel, resolved
 from faultlab.sim.history.verdict import OK, VIOLATED, Verdict, conflicting_order, no_violation, overwritten
 from faultlab.sim.messages import msg
 
@@ -164,7 +165,7 @@ def _overwritten(registers: Registers, past: Sequence[int]) -> _Found | None:
                 )
                 return _Found(WRITE_CO_INIT_READ, because, (read, write))
             continue
-        for write in bits(seen & ~(1 << source)):
+        for write in bits(_unordered(registers, past, read)):
             if past[write] >> source & 1:
                 because = msg(
                     "read {read} returned a stale value: write {old} was overwritten by write {new}, which "
@@ -180,13 +181,12 @@ def _overwritten(registers: Registers, past: Sequence[int]) -> _Found | None:
 def _arbitration(registers: Registers, past: Sequence[int]) -> _Found | None:
     """CyclicCF: a read that has w1 in its causal past and returns w2 wants w1 arbitrated before w2."""
     preds = registers.before()
-    wanted: dict[tuple[int, int], int] = {}
+    wanted = Witnesses()
     for read, source in sorted(registers.source.items()):
         if source is not None:
             preds[read] |= 1 << source
             losers = past[read] & registers.writes[registers.key[read]] & ~(1 << source)
-            for loser in bits(losers & ~preds[source]):
-                wanted[loser, source] = read
+            wanted.add(losers & ~preds[source], source, read)
             preds[source] |= losers
     _, stuck = peel(preds)
     if not stuck:
@@ -194,7 +194,7 @@ def _arbitration(registers: Registers, past: Sequence[int]) -> _Found | None:
     numbers = circle(preds, stuck)
     steps, shown = [], list(numbers)
     for first, second in zip(numbers, [*numbers[1:], numbers[0]], strict=True):
-        read = wanted.get((first, second))
+        read = wanted.get(first, second)
         one, other = registers.name(first), registers.name(second)
         if read is None:
             steps.append(msg("operation {first} happened before operation {second}", first=one, second=other))
@@ -233,7 +233,7 @@ def _view(registers: Registers, client: str, past: list[int]) -> _Found | None:
                         client=client,
                     )
                     return _Found(CYCLIC_HB, because, (read, write, source))
-                _put_before(past, write, source)
+                _put_before(registers, past, write, source)
                 grown = True
     return None
 
@@ -245,9 +245,12 @@ def _unordered(registers: Registers, past: Sequence[int], read: int) -> int:
     return seen if source is None else seen & ~past[source] & ~(1 << source)
 
 
-def _put_before(past: list[int], first: int, second: int) -> None:
+def _put_before(registers: Registers, past: list[int], first: int, second: int) -> None:
     """Add a pair to a transitively closed order."""
     added = past[first] | 1 << first
-    for n, mask in enumerate(past):
-        if n == second or mask >> second & 1:
-            past[n] = mask | added
+    for session in registers.sessions.values():
+        # The past only grows along a session, so what follows `second` but not yet `first` is one stretch of it.
+        start = bisect_left(session, 1, key=lambda n: n == second or past[n] >> second & 1)
+        stop = bisect_left(session, 1, start, key=lambda n: past[n] >> first & 1)
+        for n in session[start:stop]:
+            past[n] |= added

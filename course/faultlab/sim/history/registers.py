@@ -177,9 +177,24 @@ def closed(preds: Sequence[int], placed: Sequence[int]) -> list[int]:
     """Return the transitive closure of a graph. `placed` is a topological order from `peel`."""
     ancestors = [0] * len(preds)
     for n in placed:
-        for predecessor in bits(preds[n]):
-            ancestors[n] |= ancestors[predecessor] | 1 << predecessor
+        while missing := preds[n] & ~ancestors[n]:
+            latest = missing.bit_length() - 1  # it brings most of the others along
+            ancestors[n] |= ancestors[latest] | 1 << latest
     return ancestors
+
+
+class Witnesses:
+    """The reads that force one write to come before another. Masks keep this from growing with the number of pairs."""
+
+    def __init__(self) -> None:
+        self._by_newer: dict[int, list[tuple[int, int]]] = {}
+
+    def add(self, older: int, newer: int, read: int) -> None:
+        """Note that `read` puts the writes in the mask `older` before the write `newer`."""
+        self._by_newer.setdefault(newer, []).append((older, read))
+
+    def get(self, older: int, newer: int) -> int | None:
+        return next((read for mask, read in self._by_newer.get(newer, ()) if mask >> older & 1), None)
 
 
 def circle(preds: Sequence[int], stuck: int) -> list[int]:

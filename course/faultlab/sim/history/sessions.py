@@ -51,7 +51,7 @@ from typing import Any, NamedTuple
 from faultlab.sim.error_text import error_text
 from faultlab.sim.history import verdict
 from faultlab.sim.history.operations import History
-from faultlab.sim.history.registers import Registers, bits, circle, closed, peel, resolved
+from faultlab.sim.history.registers import Registers, Witnesses, bits, circle, closed, peel, resolved
 from faultlab.sim.history.verdict import NOT_GIVEN, OK, ONE_OF, UNKNOWN, VIOLATED, Verdict, no_violation
 from faultlab.sim.messages import joined, msg
 
@@ -64,9 +64,6 @@ _TITLES = (msg("read your writes"), msg("monotonic reads"), msg("monotonic write
 MISSED_WRITE = "MissedWrite"
 FUTURE_READ = "FutureRead"
 CYCLIC_VERSIONS = "CyclicVersions"
-
-# For each (older write, newer write) pair, the read that forces that order.
-_Witnesses = dict[tuple[int, int], int]
 
 
 class _Conflict(NamedTuple):
@@ -188,13 +185,13 @@ def _find_conflict(registers: Registers, guarantees: frozenset[str], one_order: 
     direct = _direct_dependencies(registers, guarantees)
     placed, stuck = peel(direct)
     if stuck:
-        return _version_cycle(registers, direct, stuck, {})
+        return _version_cycle(registers, direct, stuck, Witnesses())
     dependencies = closed(direct, placed)  # for each write, the older writes that DB must hold along with it
     version_order = list(direct)
-    witnesses: _Witnesses = {}
+    witnesses = Witnesses()
     for session in registers.sessions.values():
         if not one_order:
-            version_order, witnesses = list(direct), {}
+            version_order, witnesses = list(direct), Witnesses()
         if conflict := _replay_session(registers, guarantees, session, dependencies, version_order, witnesses):
             return conflict
         _placed, stuck = peel(version_order)
@@ -224,7 +221,7 @@ def _replay_session(
     session: tuple[int, ...],
     dependencies: list[int],
     version_order: list[int],
-    witnesses: _Witnesses,
+    witnesses: Witnesses,
 ) -> _Conflict | None:
     """Replay one session, giving each read the smallest possible DB, and return any conflict.
 
@@ -253,22 +250,21 @@ def _replay_session(
             text = msg("read {read} returned the initial value, but it should have seen write {write}", **labels)
             return _Conflict(MISSED_WRITE, text, (n, write))
         superseded &= ~(1 << source)
-        for write in bits(superseded & ~version_order[source]):
-            witnesses[write, source] = n
+        witnesses.add(superseded & ~version_order[source], source, n)
         version_order[source] |= superseded
         if MR in guarantees:
             required |= visible
     return None
 
 
-def _version_cycle(registers: Registers, version_order: list[int], stuck: int, witnesses: _Witnesses) -> _Conflict:
+def _version_cycle(registers: Registers, version_order: list[int], stuck: int, witnesses: Witnesses) -> _Conflict:
     cycle = circle(version_order, stuck)
     constraints, evidence = [], list(cycle)
     for edge in pairwise([*cycle, cycle[0]]):
         first, second = map(registers.name, edge)
-        if edge in witnesses:
-            constraints.append(verdict.overwritten(first, second, registers.name(witnesses[edge])))
-            evidence.append(witnesses[edge])
+        if (read := witnesses.get(*edge)) is not None:
+            constraints.append(verdict.overwritten(first, second, registers.name(read)))
+            evidence.append(read)
         else:
             constraints.append(msg("write {first} must precede write {second}", first=first, second=second))
     return _Conflict(CYCLIC_VERSIONS, verdict.conflicting_order(constraints), tuple(evidence))
