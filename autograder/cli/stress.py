@@ -1,11 +1,7 @@
 """The progress line and the report of `faultlab check --stress`."""
 
-import shutil
-import sys
 from collections.abc import Iterator
 from pathlib import Path
-
-import click
 
 from autograder.cli.common import echo
 from autograder.stress.campaign import Campaign
@@ -14,9 +10,9 @@ from autograder.workflow.course import Course, CourseError
 from faultlab.checks.judging import stress
 from faultlab.checks.judging.results.card import NOT_HERE, RIGHT
 from faultlab.i18n import _
+from faultlab.sim.progress import status_line
 
 INTERRUPTED = 130  # the shell's exit status for Ctrl+C
-CLEAR_LINE = "\r\x1b[K"
 LOG_EVERY_S = 10
 
 
@@ -25,19 +21,20 @@ class ProgressLine:
 
     def __init__(self, campaign: Campaign, seconds: int) -> None:
         self._campaign, self._seconds = campaign, seconds
+        self._line = status_line()
         self._logged_s = 0.0
 
     def show(self, elapsed_s: float) -> None:
         text = stress.describe_progress(self._campaign.total.tally, elapsed_s, self._seconds)
-        if sys.stderr.isatty():
-            click.echo(CLEAR_LINE + text[: shutil.get_terminal_size().columns - 1], err=True, nl=False)
+        if self._line:
+            self._line(text)
         elif elapsed_s >= self._logged_s + LOG_EVERY_S:
             self._logged_s = elapsed_s
             echo(text, err=True)
 
     def clear(self) -> None:
-        if sys.stderr.isatty():
-            click.echo(CLEAR_LINE, err=True, nl=False)
+        if self._line:
+            self._line("")
 
 
 def stress_test(course: Course, path: Path, seconds: int) -> int:

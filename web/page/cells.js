@@ -290,6 +290,12 @@ class Cell {
     this.onChange();
   }
 
+  // Show a line of progress above the previous output, or remove it if `text` is empty.
+  showStatus(text) {
+    this.output.querySelector(".cell-progress")?.remove();
+    if (text) this.output.prepend(element("pre", { class: "sentence cell-progress" }, text));
+  }
+
   show({ shown: outputs, error, changes }) {
     this.unmountPanels();
     const nodes = outputs.map((output) => this.render(output));

@@ -44,7 +44,8 @@ export class Python {
     this.worker.onerror = (event) => this.receive({ failed: event.message || "worker.js" });
   }
 
-  receive({ ready, failed, absent, answer }) {
+  receive({ ready, failed, absent, status, answer }) {
+    if (status !== undefined) return this.job?.cell?.showStatus(status);
     if (failed && this.job) return this.restart(this.words.crashed);
     if (failed) return this.fail(failed, absent ? "absent" : "failed");
     if (ready) this.setState("ready");

@@ -27,6 +27,7 @@ import traitlets
 
 from faultlab import widgets
 from faultlab.i18n import _
+from faultlab.sim.progress import Draw
 
 LINE_WIDTH = 79
 # Without a limit, an infinite loop that prints would exhaust the page's memory before the reader could stop it.
@@ -57,11 +58,13 @@ class Page:
         self._changes: dict[tuple[int, str], Any] = {}  # by id(widget) and trait
         self._outputs: list[dict[str, Any]] = []
 
-    async def run(self, cell: int, source: str, wants_output: bool) -> str:
-        """Run a cell. For a background run, the page already has the output, so the reply has only the error."""
+    async def run(self, cell: int, source: str, wants_output: bool, draw_status: Draw | None = None) -> str:
+        """Run a cell. For a background run, the page already has the output, so the reply has only the error.
+
+        `draw_status` shows a line of progress while the cell runs."""
         self._outputs, self._changes = [], {}
         error = None
-        stdout = _Stdout(self._outputs)
+        stdout = _Stdout(self._outputs, draw_status)
         try:
             with redirect_stdout(stdout), redirect_stderr(stdout), self._cell_scope(cell):
                 value = await self._execute(source, f"<cell {cell}>", wants_output)
@@ -191,8 +194,9 @@ def skipping_views() -> Iterator[None]:
 
 
 class _Stdout(StringIO):
-    def __init__(self, outputs: list[dict[str, Any]]) -> None:
+    def __init__(self, outputs: list[dict[str, Any]], draw_status: Draw | None) -> None:
         super().__init__()
+        self.draw_status = draw_status
         self._outputs = outputs
         self._chars_left = PRINTED_CHARS_MAX
 

@@ -1,6 +1,7 @@
 // Runs Python in a worker, so that the page stays responsive and can terminate a cell that hangs.
 //
 // A message is { run: cell, source, wantsOutput } or { ask: panel, params }. It gets an { answer } from runtime.py.
+// While a cell runs, { status } has its line of progress.
 // A message { update } gets its answer from updates.py.
 // The worker also posts { ready } once Python has started, and { failed, absent } if it can't start or it crashes.
 
@@ -45,5 +46,5 @@ async function handle({ python, page }, { run: cell, source, wantsOutput, ask: p
   const imports = page.missing_imports(source);
   const quiet = { messageCallback() {}, errorCallback() {} };
   if (imports) await python.loadPackagesFromImports(imports, quiet).catch(() => {});
-  return page.run(cell, source, wantsOutput);
+  return page.run(cell, source, wantsOutput, wantsOutput ? (status) => postMessage({ status }) : undefined);
 }

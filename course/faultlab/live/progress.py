@@ -4,6 +4,7 @@ import sys
 from typing import Self
 
 from faultlab.i18n import _
+from faultlab.sim.progress import status_line
 
 WIDTH = 20  # of the bar, in characters
 
@@ -15,7 +16,7 @@ class ProgressLine:
         in_notebook = type(sys.stdout).__module__.startswith("ipykernel")
         # JupyterLab shows stderr in red, like an error.
         self._stream = sys.stdout if in_notebook else sys.stderr
-        self._can_redraw = in_notebook or self._stream.isatty()
+        self._line = status_line()
         self._title = title
         self._current_text = ""
         self._logged = ""
@@ -25,7 +26,7 @@ class ProgressLine:
         return self
 
     def __exit__(self, *exc: object) -> None:
-        self._erase()
+        self._draw("")
 
     def update(self, done_bytes: int, total_bytes: int) -> None:
         filled = min(WIDTH, WIDTH * done_bytes // max(total_bytes, 1))
@@ -38,20 +39,15 @@ class ProgressLine:
 
     def log(self, step: str) -> None:
         """Print a step where the line can't be redrawn, unless it's the same as the last one."""
-        if not self._can_redraw and step != self._logged:
+        if not self._line and step != self._logged:
             print(step, file=self._stream, flush=True)
             self._logged = step
 
     def finish(self, message: str) -> None:
-        self._erase()
+        self._draw("")
         print(message, file=self._stream, flush=True)
 
     def _draw(self, text: str) -> None:
-        if self._can_redraw and text != self._current_text:
-            print("\r" + text.ljust(len(self._current_text)), end="", file=self._stream, flush=True)
+        if self._line and text != self._current_text:
+            self._line(text)
             self._current_text = text
-
-    def _erase(self) -> None:
-        if self._current_text:
-            print(f"\r{' ' * len(self._current_text)}\r", end="", file=self._stream, flush=True)
-            self._current_text = ""

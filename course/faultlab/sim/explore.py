@@ -36,6 +36,7 @@ from faultlab.sim.host import Host
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import joined, msg
 from faultlab.sim.node import Factory
+from faultlab.sim.progress import search_progress
 from faultlab.sim.properties import (
     EVENTUALLY,
     OK,
@@ -204,12 +205,19 @@ def explore(
             groups.clear()
             return search_once(dict_order)
 
-    with Watchdog(lambda: next((host.running for host in hosts.values() if host.running is not None), None)):
+    def audited(cluster: Cluster) -> tuple[list[str], str, bool]:
+        if not audit:
+            return [], "", False
+        progress.replace(msg("Checking that the handlers are deterministic…"))
+        return audit_of(cluster)
+
+    watchdog = Watchdog(lambda: next((host.running for host in hosts.values() if host.running is not None), None))
+    with search_progress() as progress, watchdog:
         cluster, result = run(dict_order=False)
-        found, unchecked, order_matters = audit_of(cluster) if audit else ([], "", False)
+        found, unchecked, order_matters = audited(cluster)
         if order_matters or not (found or _replays_in_order(cluster, result)):
             cluster, result = run(dict_order=True)
-            found, unchecked, _order_matters = audit_of(cluster) if audit else ([], "", False)
+            found, unchecked, _order_matters = audited(cluster)
     made = {"cluster": cluster, "suspicions": (*suspicions, *found), "unchecked": unchecked, "properties": every}
     return _with_typos(Exploration(**vars(result), **made), cluster._handler_typos())
 

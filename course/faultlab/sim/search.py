@@ -27,6 +27,7 @@ those of stateright.
 from __future__ import annotations
 
 import heapq
+import math
 import sys
 import time
 from collections.abc import Callable, Hashable, Iterable, Sequence
@@ -49,6 +50,7 @@ from faultlab.sim.livelock import (
     never_restarts,
 )
 from faultlab.sim.messages import joined, msg, nmsg
+from faultlab.sim.progress import current_search
 from faultlab.sim.properties import (
     ALWAYS,
     EVENTUALLY,
@@ -208,6 +210,7 @@ class _Book:
         self.begun = self._next_memory_check = time.monotonic()
         self._left_s = countdown(self.bounds.seconds_max)
         self._initial_memory_mib = memory_mib()
+        self.position: Callable[[], tuple[int, str]] = lambda: (0, "")  # the states so far, and where the search is
         self._held: dict[tuple[State, int], int] = {}
         # By name: why a predicate was first inconclusive, and the properties that can't be proved because of it.
         self._doubts: dict[str, str] = {}
@@ -319,6 +322,8 @@ class _Book:
         if time.monotonic() < self._next_memory_check:
             return ""
         self._next_memory_check = time.monotonic() + _MEMORY_CHECK_S
+        if progress := current_search.get():
+            progress.show(self._progress)
         used_mib = memory_mib()
         if used_mib > self.bounds.memory_mib_max:
             self.limit_reached = "Bounds.memory_mib_max"
@@ -337,6 +342,15 @@ class _Book:
                 )
             )
         return msg("the model checker stopped near the container's memory limit of {mib} MiB", mib=limit_mib)
+
+    def _progress(self) -> str:
+        states, where = self.position()
+        parts = [nmsg("Exploring: {n} state", "Exploring: {n} states", states), where]
+        s_per_state = (time.monotonic() - self.begun) / max(states, 1)
+        left_s = min(self._left_s(), (self.bounds.states_max - states) * s_per_state)
+        if math.isfinite(left_s):
+            parts.append(msg("about {seconds} s to the limit", seconds=max(1, round(left_s))))
+        return joined(parts, ", ")
 
     def close(self, result: Result, path_of: Callable[[Any], list[Action]]) -> Result:
         """Write down what the properties came to."""
@@ -388,6 +402,10 @@ def _answered(statuses: set[str]) -> str:
     if ERROR in statuses:
         return msg("the model checker stopped because of an error in a property")
     return msg("the model checker stopped once it had a result for every property")
+
+
+def _queued(states: int) -> str:
+    return nmsg("{n} queued", "{n} queued", states)
 
 
 def _depth_limit(steps: int) -> str:
@@ -513,6 +531,10 @@ def breadth_first(
     graph, result = _Graph(model, book), Result(depth=1)
     result.generated += graph.begin(model)
     expanded, level_end = 0, len(graph.states)
+    book.position = lambda: (
+        len(graph.states),
+        joined([_queued(len(graph.states) - expanded), msg("depth {depth}", depth=result.depth)], ", "),
+    )
     while expanded < len(graph.states) and not book.enough and not result.stopped:
         if expanded == level_end:
             level_end = len(graph.states)
@@ -562,6 +584,7 @@ def guided(
     result.generated += graph.begin(model)
     rank(0)
     expanded, too_deep = 0, False
+    book.position = lambda: (len(graph.states), _queued(len(open_)))
     while open_ and not book.enough:
         index = heapq.heappop(open_)[1]
         if limits.depth_max is not None and depths[index] > limits.depth_max:
@@ -744,6 +767,7 @@ def walks(
     starts, held_before = list(model.initial()), 0
     for state in model.passed() if book.eventually else ():
         held_before = book.held(state, held_before, ())
+    book.position = lambda: (len(seen), msg("run {number} of {count}", number=number + 1, count=count))
     for number in range(count):
         draw = Random(f"{seed}/walk/{number}")
         state, path, bits = draw.choice(starts), [], held_before

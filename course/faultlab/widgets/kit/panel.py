@@ -30,6 +30,7 @@ import anywidget
 import traitlets
 
 from faultlab.i18n import _, language
+from faultlab.sim.progress import without_progress
 from faultlab.widgets.kit import styles
 from faultlab.widgets.kit.learner import (
     LearnerTimeout,
@@ -249,7 +250,8 @@ class Panel(anywidget.AnyWidget):
 
     def _view_of(self, spec: Mapping[str, Json], values: Mapping[str, Json]) -> dict[str, Json]:
         try:
-            return {"seq": 0, **time_limit().run(lambda: self.compute(self.prepared(clean(spec, values))))}
+            with without_progress():
+                return {"seq": 0, **time_limit().run(lambda: self.compute(self.prepared(clean(spec, values))))}
         except (Exception, LearnerTimeout) as error:
             return {"seq": 0, "error": _error_line(error)}
 
