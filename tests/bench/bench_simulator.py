@@ -5,6 +5,7 @@
    transition.
 3. SPIN checks the same protocol, written in Promela (`two_phase_commit.pml`). It compiles each model to C, so we
    compare both the whole run of a small model and only the search of a larger one.
+4. A simulation with ten times the nodes, or ten times the appends to a log, is compared with the smaller one.
 
 All three model checkers must find the same number of states.
 """
@@ -12,6 +13,7 @@ All three model checkers must find the same number of states.
 from __future__ import annotations
 
 import copy
+import gc
 import re
 import resource
 import shutil
@@ -21,6 +23,7 @@ import tempfile
 import time
 import tracemalloc
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 from statistics import median
 from typing import Any
@@ -28,7 +31,7 @@ from typing import Any
 import goals
 import simpy
 
-from faultlab.sim import Constant, Network, Node, Scenario, World, explore
+from faultlab.sim import Constant, Network, Node, Scenario, World, always, crash, explore, partition, restart, simulate
 from faultlab.sim.node import CANCEL, SEND, TIMER, Context
 from faultlab.sim.plain import literal
 from tests.two_phase_commit import specified
@@ -162,7 +165,73 @@ def spin_search(count: int) -> tuple[int, float, float]:
     return int(re.search(r"(\d+) states, stored", output)[1]), generate_s + compile_s, search_s
 
 
+# 4. Growth
+
+
+def ring(count: int, troubled: bool = False) -> None:
+    """Every node passes messages to the next one. A `troubled` run adds a partition, crashes, and a property."""
+    names = [f"n{number}" for number in range(count)]
+    successor = dict(zip(names, [*names[1:], names[0]], strict=True))
+
+    class Relay(Node):
+        def on_start(self, ctx: Context) -> None:
+            self.seen = 0
+            ctx.send(successor[ctx.name], "token")
+
+        def on_message(self, ctx: Context, sender: str, message: str) -> None:
+            self.seen += 1
+            ctx.send(successor[ctx.name], message)
+
+    faults, properties = [], []
+    if troubled:
+        faults = [partition([names[: count // 2], names[count // 2 :]], 0.03, until_s=0.06)]
+        faults += [[crash(name, 0.02), restart(name, 0.04)] for name in names[1::10]]
+        properties = [always("few messages", lambda s: s["n0"].seen < 100)]
+    assert simulate(dict.fromkeys(names, Relay), 0.1, faults=faults, properties=properties)
+
+
+def appends(count: int, entry: Callable[[int], object] = int, on_disk: bool = False) -> None:
+    class Appender(Node):
+        def on_start(self, ctx: Context) -> None:
+            self.log = []
+            ctx.set_timer("tick", 1)
+
+        def on_timer(self, ctx: Context, timer: str) -> None:
+            self.log.append(entry(len(self.log)))
+            if on_disk:
+                ctx.disk["log"] = self.log
+            ctx.set_timer("tick", 1)
+
+    assert simulate({"A": Appender}, count)
+
+
+def cpu_s(run: Callable[[int], None], size: int, repeats: int) -> float:
+    gc.collect()
+    begun = time.process_time()
+    for _ in range(repeats):
+        run(size)
+    return (time.process_time() - begun) / repeats
+
+
+def peak_mb(run: Callable[[int], None], size: int) -> float:
+    gc.collect()
+    tracemalloc.start()
+    run(size)
+    peak = tracemalloc.get_traced_memory()[1]
+    tracemalloc.stop()
+    return peak / 1e6
+
+
 # The comparisons
+
+
+def compare_sizes(what: str, run: Callable[[int], None], size: int) -> None:
+    # Ten small runs take as long as a large one, so a busy machine affects both alike.
+    rounds = [(cpu_s(run, size // 10, 10), cpu_s(run, size, 1)) for _ in range(5)]
+    small_mb, large_mb = peak_mb(run, size // 10), peak_mb(run, size)
+    print(f"{size:,} {what}: {median(large for _small, large in rounds):.2f} s, {large_mb:.1f} MB")
+    goals.at_most(f"ten times the {what}, CPU time", median(large / small for small, large in rounds), 12)
+    goals.at_most(f"ten times the {what}, peak memory", large_mb / small_mb, 12)
 
 
 def compare_with_simpy() -> None:
@@ -210,6 +279,10 @@ def main() -> int:
     compare_with_naive_search()
     compare_with_spin()
     show_memory()
+    compare_sizes("nodes", ring, 800)
+    compare_sizes("nodes with faults and a property", partial(ring, troubled=True), 800)
+    compare_sizes("appends", appends, 16_000)
+    compare_sizes("tuples appended and stored", partial(appends, entry=lambda n: (n, "x"), on_disk=True), 16_000)
     return goals.exit_status()
 
 

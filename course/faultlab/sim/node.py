@@ -53,9 +53,9 @@ class Context(Own):
 
     def __init__(self, name: str, names: Iterable[str]) -> None:
         self.name = name
-        self.peers = tuple([n for n in names if n != name])
+        self.peers = peers = tuple([n for n in names if n != name])
         self.effects: list[Effect] = []
-        self._known = {name, *self.peers}
+        self._known = {name, *peers}
         self._disk: dict[str, Plain] = {}
         self.draft: dict[str, Plain] | None = None
         self._stream: random.Random | None = None

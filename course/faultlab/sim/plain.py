@@ -19,6 +19,7 @@ from collections.abc import Callable, Iterable, Iterator
 from operator import is_
 from typing import Any
 
+from faultlab.sim.draft import Draft
 from faultlab.sim.error_text import error_text, truncate
 from faultlab.sim.messages import Message, english, msg
 from faultlab.sim.parsing import parse
@@ -76,10 +77,10 @@ def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plai
             if type(item) in ATOMS:
                 continue
             if type(item) is not tuple or depth == DEPTH_MAX:
-                return tuple(_copy_items(value, depth + 1, visited))
+                return _copy_tuple(value, depth + 1, visited)
             for inner in item:  # inlined, because timestamps and log entries rarely nest deeper
                 if type(inner) not in ATOMS and not (type(inner) is tuple and _is_constant_tuple(inner, depth + 2)):
-                    return tuple(_copy_items(value, depth + 1, visited))
+                    return _copy_tuple(value, depth + 1, visited)
         return value
     if kind is list:
         if visited is not None:
@@ -90,7 +91,7 @@ def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plai
             visited.append(value)
         copy = {}
         for k, v in value.items():
-            key = k if type(k) in ATOMS else _copy_key(k, depth + 1, visited)
+            key = k if type(k) in ATOMS else copied_key(k, depth + 1, visited)
             try:
                 copy[key] = v if type(v) in ATOMS else copied(v, depth + 1, visited)
             except Unsupported as error:
@@ -102,7 +103,7 @@ def copied(value: Plain, depth: int = 0, visited: Visited | None = None) -> Plai
             visited.append(value)
         elements = set()
         for item in value:
-            elements.add(item if type(item) in ATOMS else _copy_key(item, depth + 1, visited))
+            elements.add(item if type(item) in ATOMS else copied_key(item, depth + 1, visited))
         return elements
     if kind is Message:
         return value if visited is not None and visited.translatable else english(value)
@@ -119,6 +120,11 @@ def _is_constant_tuple(items: tuple[Plain, ...], depth: int) -> bool:
     return depth <= DEPTH_MAX
 
 
+def _copy_tuple(value: tuple[Plain, ...], depth: int, visited: Visited | None) -> tuple[Plain, ...]:
+    items = _copy_items(value, depth, visited)
+    return value if all(map(is_, items, value)) else tuple(items)
+
+
 def _copy_items(values: Iterable[Plain], depth: int, visited: Visited | None) -> list[Plain]:
     items: list[Plain] = []
     try:
@@ -130,7 +136,7 @@ def _copy_items(values: Iterable[Plain], depth: int, visited: Visited | None) ->
     return items
 
 
-def _copy_key(key: Plain, depth: int, visited: Visited | None) -> Plain:
+def copied_key(key: Plain, depth: int, visited: Visited | None) -> Plain:
     try:
         copy = copied(key, depth, visited)
     except Unsupported as error:
@@ -145,6 +151,10 @@ def _copy_key(key: Plain, depth: int, visited: Visited | None) -> Plain:
 
 
 def _copy_object(value: Any, depth: int, visited: Visited | None) -> Any:
+    if type(value) is Draft:
+        if visited is not None:
+            visited.append(value)
+        return copied(dict(value), depth - 1, visited)
     form, kind, args, attributes = take_apart(value)
     if form == OWN:
         return _copy_node_reference(value, kind, visited)
@@ -171,7 +181,7 @@ def _copy_object(value: Any, depth: int, visited: Visited | None) -> Any:
         raise
     if kind is OrderedDict:
         for key in value:
-            _copy_key(key, depth, None)  # validates the keys, which were copied as ordinary tuple items
+            copied_key(key, depth, None)  # validates the keys, which were copied as ordinary tuple items
     if frozen and all(map(is_, new_args, args)) and all(map(is_, new_attributes.values(), attributes.values())):
         return value  # deeply immutable, so it can be shared
     return put_together(Parts(form, kind, new_args, new_attributes))

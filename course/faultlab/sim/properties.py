@@ -35,7 +35,7 @@ from collections.abc import (
     ValuesView,
 )
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from faultlab.sim.error_text import error_text
@@ -62,6 +62,7 @@ from faultlab.sim.property_errors import (
 )
 from faultlab.sim.trace import GONE, Finding, Trace
 from faultlab.sim.truth import doubts, inconclusive
+from faultlab.sim.versions import Lazy, Version
 
 ALWAYS, SOMETIMES, EVENTUALLY = "always", "sometimes", "eventually"
 OK, VIOLATED, OPEN = "ok", "violated", "open"
@@ -409,7 +410,7 @@ class _Course:
     """What a snapshot consists of, on its way through a trace."""
 
     def __init__(self, trace: Trace) -> None:
-        self._trace = trace
+        self._trace, self._changes = trace, trace._stored_changes
         self._views = {name: NodeView(name, {}, {}, True) for name in trace.nodes}
         self._sent: dict[int, tuple[str, str, Plain]] = {}
         self._flying: dict[int, tuple[str, str, Plain]] = {}
@@ -423,8 +424,8 @@ class _Course:
         _at_s, kind, node, other, number, detail = trace.rows[index]
         if kind in ("send", "reply", "request", "refuse"):
             detail = for_reading(detail)
-        if kind in ("start", "crash") or index in trace.changes:
-            self._views[node] = _after(kind, trace.changes.get(index, {}), self._views[node])
+        if kind in ("start", "crash") or index in self._changes:
+            self._views[node] = _after(kind, self._changes.get(index, {}), self._views[node])
         if kind == "send":
             self._flying[number] = self._sent[number] = (node, other, detail)
         elif kind == "lose" or (kind == "deliver" and not trace.lasting):
@@ -440,17 +441,56 @@ class _Course:
 
     def snapshot(self, keep: bool) -> Snapshot:
         """The state now. One that is not to be kept is good until the next event, and costs less."""
-        views, replies, told = self._views, self._replies, self._told
-        if keep:
-            views, replies, told = dict(views), list(replies), list(told)
-        return Snapshot(views, replies, list(self._flying.values()), told, self._failure)
+        if not keep:
+            return _Fleeting(self._views, self._replies, self._flying.values(), self._told, self._failure)
+        flying = list(self._flying.values())
+        return Snapshot(dict(self._views), list(self._replies), flying, list(self._told), self._failure)
+
+
+class _Fleeting(Snapshot):
+    """Lists the messages in flight only if a predicate asks, because a large cluster has many."""
+
+    __slots__ = ("_flying",)
+
+    @property
+    def flying(self) -> list[tuple[str, str, Plain]]:
+        if type(self._flying) is not list:
+            self._flying = list(self._flying)
+        return self._flying
+
+    @flying.setter
+    def flying(self, flying: Iterable[tuple[str, str, Plain]]) -> None:
+        self._flying = flying
+
+
+@dataclass
+class _LargeField:
+    """A field that's unpacked only if a predicate reads it."""
+
+    version: Version
+
+    @cached_property
+    def value(self) -> Plain:
+        return self.version.for_property()
+
+
+def _read(field: Plain) -> Plain:
+    return field.value if type(field) is _LargeField else field
+
+
+def _stored(fields: Mapping[str, Plain]) -> Mapping[str, Plain]:
+    return fields.stored if type(fields) is Lazy else fields
+
+
+def _readable(fields: Mapping[str, Plain]) -> Mapping[str, Plain]:
+    return Lazy(fields, _read) if _LargeField in map(type, fields.values()) else fields
 
 
 def _after(kind: str, changed: Mapping[str, Plain], view: NodeView) -> NodeView:
     """A node after an event of that kind, which changed these fields."""
-    fields, disk = {} if kind == "crash" else dict(view.fields), view.disk
+    fields, disk = {} if kind == "crash" else dict(_stored(view.fields)), _stored(view.disk)
     for name, value in changed.items():
-        value = for_reading(value)
+        value = _LargeField(value) if type(value) is Version else for_reading(value)
         if name.startswith("disk."):
             disk = {**disk, name[5:]: value}
             if value is GONE:
@@ -459,7 +499,7 @@ def _after(kind: str, changed: Mapping[str, Plain], view: NodeView) -> NodeView:
             fields.pop(name, None)
         else:
             fields[name] = value
-    return NodeView(view.name, fields, disk, kind != "crash" and (view.up or kind == "start"))
+    return NodeView(view.name, _readable(fields), _readable(disk), kind != "crash" and (view.up or kind == "start"))
 
 
 def _follows(trace: Trace, index: int) -> bool:
@@ -561,7 +601,7 @@ def _undecided(p: Property, finished: bool, typos: Sequence[Typo], stopped: str,
 
 
 def _vocabulary(trace: Trace) -> Vocabulary:
-    names = {name for changed in trace.changes.values() for name in changed}
+    names = {name for changed in trace._stored_changes.values() for name in changed}
     on_disk = {name for name in names if name.startswith("disk.")}
     disk_keys = {name[5:] for name in on_disk}
     return Vocabulary(trace.nodes, trace.clients, names - on_disk, disk_keys, trace._classes, trace._has_states)

@@ -14,10 +14,13 @@ from operator import is_
 from typing import Any
 
 from faultlab.sim import parts as forms
+from faultlab.sim.draft import replaced
 from faultlab.sim.messages import Message
 from faultlab.sim.parts import Parts, Unsupported, attributes_of, layout, set_attributes, slots_of, take_apart
 from faultlab.sim.plain import ATOMS, SCALARS, Plain, Visited, copied, rejection
 from faultlab.sim.standins import put_together
+from faultlab.sim.tracking import LARGE, LargeFields
+from faultlab.sim.versions import Version, differences, unpacked
 
 SHARED, TIMERS = "(shared)", "(timers)"  # not identifiers, so they don't clash with a node's attributes
 _REFERENCE_FORMS = (forms.NAME, forms.FUNCTION, forms.METHOD, forms.OWN)
@@ -181,38 +184,75 @@ def _extend_copy(copy: Any, value: Any) -> list[Any] | None:
     return None
 
 
-class Changes:
-    """Tracks what a trace shows of one node's `self` or disk. `gone` is the value reported for a deleted field."""
+def _is_equal(new: Plain, old: Plain, has_objects: bool) -> bool:
+    """Compare two copies, either of which may be a `Version`. Two versions are unpacked only as a last resort."""
+    if new is old:
+        return True
+    if type(new) is type(old) is Version and new.template is old.template:
+        if new.items.size != old.items.size:
+            return False
+        if new.keys is old.keys and not isinstance(new.template, set | frozenset):
+            return all(_is_equal(*pair, has_objects) for pair in differences(new.items, old.items))
+    return same(unpacked(new), unpacked(old)) if has_objects else unpacked(new) == unpacked(old)
 
-    __slots__ = ("_gone", "_last_copies", "_on_disk", "_typed_fields")
+
+class Changes:
+    """Tracks what a trace shows of one node's `self` or disk. `gone` is the value reported for a deleted field.
+
+    A large field is reported as a `Version`. The disk already holds versions, and `large` makes those of `self`."""
+
+    __slots__ = ("_gone", "_last_copies", "_last_disk", "_on_disk", "_typed_fields", "large")
 
     def __init__(self, gone: Any, on_disk: bool = False) -> None:
         self._gone, self._on_disk = gone, on_disk
+        self.large: LargeFields | None = None
         self._last_copies: dict[str, Plain] = {}
+        self._last_disk: dict[str, Plain] = {}
         # The fields that hold more than built-in data, so `==` can't be trusted with them.
         self._typed_fields: set[str] = set()
 
     def copy(self) -> "Changes":
         clone = Changes(self._gone, self._on_disk)
         clone._last_copies, clone._typed_fields = dict(self._last_copies), set(self._typed_fields)
+        clone.large = self.large and LargeFields()
         return clone
 
-    def since_last(self, now: Mapping[str, Any], node: Any, ctx: Any) -> dict[str, Plain]:
+    def since_last(self, now: dict[str, Plain], node: Any, ctx: Any) -> dict[str, Plain]:
         """Return copies of the fields that changed since the last call. Raises TypeError for an unsupported value."""
         changed: dict[str, Plain] = {}
         last_copies, typed_fields, gone = self._last_copies, self._typed_fields, self._gone
         prefix = "disk." if self._on_disk else ""
-        for name, value in now.items():
+        candidates = now
+        if self._on_disk:
+            if len(now) >= LARGE:  # a stored value is replaced, never changed
+                candidates = replaced(now, self._last_disk)
+            self._last_disk = now
+        elif self.large and self.large.trackers:
+            candidates = now | self.large.versions(now)
+        for name, value in candidates.items():
             old = last_copies.get(name, gone)
-            if typed_fields and name in typed_fields:
+            is_typed = typed_fields and name in typed_fields
+            if not is_typed and type(value) is type(old) and value == old and old is not gone:
+                continue
+            if type(value) is Version:
+                last_copies[name] = value
+                if value.traits.has_objects:
+                    typed_fields.add(name)
+                if not _is_equal(value, old, name in typed_fields):
+                    changed[prefix + name] = value
+                continue
+            if type(old) is Version:  # no longer tracked, as in a copy of the world
+                old = last_copies[name] = old.value()
+                if not is_typed and type(value) is type(old) and value == old:
+                    continue
+            if is_typed:
                 if same(value, old):
                     continue
                 if extended := _extend_copy(old, value):
                     last_copies[name] = changed[prefix + name] = extended
+                    self._count_copy(node, ctx)
                     continue
                 typed_fields.remove(name)
-            elif type(value) is type(old) and value == old and old is not gone:
-                continue
             if type(value) not in ATOMS:
                 value = self._copy_field(name, value, node, ctx)
                 if type(value) is str and value == old:  # an unchanged `Message`, which is copied as a str
@@ -234,4 +274,9 @@ class Changes:
             raise rejection(error, ctx.name, "store", f"self.{name}") from None
         if visited.typed:
             self._typed_fields.add(name)
+        self._count_copy(node, ctx)
         return copy
+
+    def _count_copy(self, node: Any, ctx: Any) -> None:
+        if self.large and self.large.count_copy():
+            self.large.track(self._last_copies, own=({"self": node, "ctx": ctx}, {}))

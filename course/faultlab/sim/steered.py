@@ -72,7 +72,7 @@ class SteeredWorld(World):
         return not self._slots[node].ctx._same_fields
 
     def disk(self, node: str) -> State:
-        return self._slots[node].ctx._disk
+        return self._slots[node].ctx.stored()
 
     def snapshot(self, node: str) -> dict[str, Plain]:
         """Return a step without an event, from which a `Host` can run a copy of this node."""
@@ -124,8 +124,7 @@ class SteeredWorld(World):
 
     def set_cuts(self, links: Iterable[Link]) -> None:
         if (cuts := set(links)) != self._cuts:
-            self._cuts = cuts
-            self._log("cut", "", detail=sorted(cuts))
+            self._cut(cuts)
 
     def set_weather(self, weather: Weather) -> None:
         if weather.loss != self.weather.loss:

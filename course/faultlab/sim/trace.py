@@ -42,19 +42,23 @@ import pickle
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import chain
 from types import MappingProxyType, MethodType
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from faultlab.sim.codec import Classes, revived
+from faultlab.sim.cuts import Partition
 from faultlab.sim.error_text import error_text
 from faultlab.sim.handler_errors import HandlerError, with_location
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.history.recorded import CALL, REFUSE, REPLY, recorded
+from faultlab.sim.log_text import FieldReader, FieldWriter
 from faultlab.sim.messages import Message, english, joined, msg, nmsg
 from faultlab.sim.messages import from_json as message_from_json
 from faultlab.sim.messages import to_json as message_to_json
-from faultlab.sim.plain import Plain, copied, from_literal, is_builtin, literal, objects_in, shown
+from faultlab.sim.plain import Plain, from_literal, is_builtin, literal, objects_in, shown
 from faultlab.sim.truth import inconclusive
+from faultlab.sim.versions import Lazy, unpacked_fields, writable
 
 if TYPE_CHECKING:
     from networkx import DiGraph
@@ -151,7 +155,16 @@ class Trace:
     def __post_init__(self) -> None:
         object.__setattr__(self, "rows", tuple(self.rows))
         for name in ("changes", "timers", "tracebacks"):
-            object.__setattr__(self, name, MappingProxyType(getattr(self, name)))
+            if type(getattr(self, name)) is not Lazy:
+                object.__setattr__(self, name, MappingProxyType(getattr(self, name)))
+
+    @property
+    def _stored_changes(self) -> Mapping[int, Mapping[str, Plain]]:
+        """`changes` without the cost of unpacking large fields, each of which is a `Version`."""
+        return self.changes.stored if type(self.changes) is Lazy else self.changes
+
+    def _listed_rows(self) -> tuple[Row, ...]:
+        return tuple(map(_listed, self.rows))
 
     # Events
 
@@ -164,10 +177,10 @@ class Trace:
         return not self.stopped or inconclusive(self.stopped)
 
     def __getitem__(self, index: int) -> Event:
-        return Event(*self.rows[index])
+        return Event(*_listed(self.rows[index]))
 
     def __iter__(self) -> Iterator[Event]:
-        return (Event(*row) for row in self.rows)
+        return (Event(*_listed(row)) for row in self.rows)
 
     def __repr__(self) -> str:
         nodes, events = nmsg("{n} node", "{n} nodes", len(self.nodes)), nmsg("{n} event", "{n} events", len(self))
@@ -185,11 +198,15 @@ class Trace:
         if not isinstance(other, Trace):
             return False
         mine, theirs = (trace._shallow(but="tracebacks") for trace in (self, other))
-        values = [(fields.pop("rows"), dict(fields.pop("changes"))) for fields in (mine, theirs)]
-        return mine == theirs and _equal(*values)
+        del mine["rows"], mine["changes"], theirs["rows"], theirs["changes"]
+        if mine != theirs or self.changes.keys() != other.changes.keys():
+            return False
+        same_changes = (_equal(dict(fields), dict(other.changes[index])) for index, fields in self.changes.items())
+        return _equal(self._listed_rows(), other._listed_rows()) and all(same_changes)
 
     def __reduce__(self) -> tuple[Any, ...]:
-        kinds = {parts.kind for parts in objects_in((self.rows, dict(self.changes))) if isinstance(parts.kind, type)}
+        values = chain([self._listed_rows()], self.changes.values())
+        kinds = {parts.kind for value in values for parts in objects_in(value) if isinstance(parts.kind, type)}
         kinds.discard(MethodType)
         try:
             pickle.dumps(kinds)
@@ -217,7 +234,7 @@ class Trace:
 
     def of(self, *kinds: str) -> list[Event]:
         """The events of these kinds, in their order."""
-        return [Event(*row) for row in self.rows if row[1] in kinds]
+        return [Event(*_listed(row)) for row in self.rows if row[1] in kinds]
 
     def index_at(self, at_s: float) -> int:
         """The index of the last event at or before a moment, -1 if there is none."""
@@ -236,30 +253,24 @@ class Trace:
                     length=len(self.rows),
                 )
             )
-        start = (index + 1) // CHECKPOINT_EVERY * CHECKPOINT_EVERY
+        every = max(CHECKPOINT_EVERY, len(self.nodes))  # a checkpoint has an entry for each node
+        start = (index + 1) // every * every
         while start and start not in self._checkpoints:
-            start -= CHECKPOINT_EVERY
+            start -= every
         states = {n: dict(f) for n, f in self._checkpoints[start].items()} if start else {n: {} for n in self.nodes}
+        changes = self._stored_changes
         for i in range(start, index + 1):
-            self._advance(states, i)
-            if (i + 1) % CHECKPOINT_EVERY == 0:
+            _apply(states, self.rows[i], changes.get(i, {}))
+            if (i + 1) % every == 0:
                 self._checkpoints[i + 1] = {n: dict(f) for n, f in states.items()}
-        return copied(states, -2)
+        return {node: {name: writable(value) for name, value in fields.items()} for node, fields in states.items()}
 
     def at(self, at_s: float) -> States:
         """The fields of every node at a moment, after everything that happened up to it."""
         return self.state(self.index_at(at_s))
 
     def _advance(self, states: States, index: int) -> None:
-        row = self.rows[index]
-        if row[1] == "crash":
-            # Memory is lost, the disk stays.
-            states[row[2]] = {k: v for k, v in states[row[2]].items() if k.startswith("disk.")}
-        for name, value in self.changes.get(index, {}).items():
-            if value is GONE:
-                states[row[2]].pop(name, None)
-            else:
-                states[row[2]][name] = value
+        _apply(states, self.rows[index], self.changes.get(index, {}))
 
     def status(self, index: int) -> dict[str, str]:
         """Each node's condition after event `index`: up, crashed or paused."""
@@ -342,9 +353,11 @@ class Trace:
         """The first `events` events, with what was found in them."""
         if events >= len(self):
             return self
-        kept = self._shallow()
+        kept = self._shallow() | {"changes": self._stored_changes}
         for name in ("changes", "timers", "tracebacks"):
             kept[name] = {i: value for i, value in kept[name].items() if i < events}
+        if type(self.changes) is Lazy:
+            kept["changes"] = Lazy(kept["changes"], unpacked_fields)
         end_s = self.rows[events - 1][0] if events > 0 else 0.0
         found = tuple(f if f.event < events else replace(f, status="open", because="", event=-1) for f in self.findings)
         kept |= {"rows": self.rows[: max(events, 0)], "end_s": end_s, "findings": found}
@@ -362,6 +375,7 @@ class Trace:
         texts = {"title": self.title} | {f"finding {i}": f.because for i, f in enumerate(self.findings)}
         texts |= {f"event {i}": row[5] for i, row in enumerate(self.rows) if type(row[5]) is Message}
         messages = {place: message_to_json(text) for place, text in texts.items() if type(text) is Message}
+        writer, node_at = FieldWriter(), {i: row[2] for i, row in enumerate(self.rows)}
         return {
             "schema": SCHEMA,
             "nodes": list(self.nodes),
@@ -370,9 +384,12 @@ class Trace:
             "untimed": self.untimed,
             "lasting": self.lasting,
             "end_s": self.end_s,
-            "events": [[*row[:5], literal(row[5])] for row in self.rows],
+            "events": [[*row[:5], literal(row[5])] for row in self._listed_rows()],
             "changes": {
-                str(i): {name: None if value is GONE else literal(value) for name, value in fields.items()}
+                str(i): {
+                    name: None if value is GONE else writer.write((node_at.get(i), name), value)
+                    for name, value in fields.items()
+                }
                 for i, fields in self.changes.items()
             },
             "timers": {str(i): dict(set_) for i, set_ in self.timers.items()},
@@ -401,13 +418,17 @@ class Trace:
                 """The text in place is the authority: a template that no longer matches it is ignored."""
                 return messages[place] if place in messages and messages[place] == text else text
 
-            rows = (_row(row, names, read) for row in data["events"])
+            rows = [_row(row, names, read) for row in data["events"]]
+            reader, node_at = FieldReader(read), {str(i): row[2] for i, row in enumerate(rows)}
             findings = (Finding(**f) for f in data["findings"])
             return cls(
                 nodes=tuple(data["nodes"]),
                 rows=[(*row[:5], restored(f"event {i}", row[5])) for i, row in enumerate(rows)],
                 changes={
-                    int(i): {name: GONE if text is None else read(text) for name, text in fields.items()}
+                    int(i): {
+                        name: GONE if text is None else reader.read((node_at.get(i), name), text)
+                        for name, text in fields.items()
+                    }
                     for i, fields in data["changes"].items()
                 },
                 timers={int(i): set_ for i, set_ in data["timers"].items()},
@@ -429,8 +450,24 @@ class Trace:
         for row in self.rows:
             if row[1] in ("send", "duplicate"):
                 sent[row[4]] = row[5] if row[1] == "send" else sent.get(row[5])
-        lines = (_line(Event(*row), sent, self.untimed) for row in self.rows)
+        lines = (_line(event, sent, self.untimed) for event in self)
         return "\n".join(with_location(line, self.tracebacks.get(index, "")) for index, line in enumerate(lines))
+
+
+def _listed(row: Row) -> Row:
+    """The row as the format defines it. A world leaves the links of a large partition unlisted."""
+    return (*row[:5], list(row[5])) if row[1] == "cut" and type(row[5]) is Partition else row
+
+
+def _apply(states: States, row: Row, changed: Mapping[str, Plain]) -> None:
+    if row[1] == "crash":
+        # Memory is lost, the disk stays.
+        states[row[2]] = {k: v for k, v in states[row[2]].items() if k.startswith("disk.")}
+    for name, value in changed.items():
+        if value is GONE:
+            states[row[2]].pop(name, None)
+        else:
+            states[row[2]][name] = value
 
 
 def _unpickled(data: Any, *kinds: type) -> Trace:

@@ -20,10 +20,10 @@ Left out: the time that a handler takes (it is zero), bandwidth, and messages th
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Set
 from dataclasses import dataclass, replace
 from heapq import heapify, heappop, heappush
-from itertools import count, islice
+from itertools import chain, count, islice
 from random import Random
 from types import MethodType
 from typing import Any
@@ -31,6 +31,8 @@ from warnings import warn_explicit
 
 from faultlab.sim import arguments
 from faultlab.sim import faults as fault
+from faultlab.sim.cuts import Partition
+from faultlab.sim.draft import Draft, replaced
 from faultlab.sim.error_text import translated
 from faultlab.sim.faults import Fault, Schedule
 from faultlab.sim.handler_errors import HandlerWarning, warn
@@ -38,14 +40,28 @@ from faultlab.sim.host import FAILURES, Abort, Elsewhere, Step, failure, made_by
 from faultlab.sim.latency import Constant
 from faultlab.sim.limit import Watchdog
 from faultlab.sim.messages import nmsg
-from faultlab.sim.node import CANCEL, NOTE, REFUSE, SEND, TIMER, Context, Factory, Node, demand_end, fired
+from faultlab.sim.node import (
+    CANCEL,
+    NOTE,
+    REFUSE,
+    SEND,
+    TIMER,
+    Context,
+    Factory,
+    Node,
+    demand_end,
+    fired,
+    with_text_keys,
+)
 from faultlab.sim.parts import slots_of
-from faultlab.sim.plain import ATOMS, Plain, copied
+from faultlab.sim.plain import ATOMS, Plain, checked, copied
 from faultlab.sim.properties import Property, _handler_typos, judge
 from faultlab.sim.scenario import Client, Link, Network, Scenario, with_real_calls
 from faultlab.sim.state import Changes, fields_of, restore, variables
 from faultlab.sim.streams import stream, stream_text
 from faultlab.sim.trace import GONE, Row, Trace, ignored_response
+from faultlab.sim.tracking import LARGE, LargeFields
+from faultlab.sim.versions import Lazy, Version, unpacked_fields, writable
 
 UP, DOWN, PAUSED = 0, 1, 2
 # Serial numbers of scheduled faults, a range of their own: one fault more does not renumber what follows it.
@@ -53,19 +69,64 @@ FAULT_SERIALS = range(1_000, 1_000_000)
 _runs = count()
 # A forecast skips lost messages, so without a limit, a burst of them would take quadratic time.
 _FORECAST_ENTRIES_MAX = 32
+_LINKS_LISTED_MAX = 1_000  # up to this size, a set of the cut links is faster than a `Partition`
 
 
 class WorldContext(Context):
     """A context with a clock, which may be wrong, and with the node's own stream."""
 
-    __slots__ = ("_base_s", "_same_fields", "_since_s", "_world", "rate", "remote_steps")
+    __slots__ = ("_base_s", "_large", "_peers", "_same_fields", "_since_s", "_world", "rate", "remote_steps")
 
-    def __init__(self, world: World, name: str, names: tuple[str, ...]) -> None:
-        super().__init__(name, names)
-        self._world = world
+    def __init__(self, world: World, name: str) -> None:
+        super().__init__(name, ())
+        self._world, self._known = world, world._known
+        self._large: LargeFields | None = None  # the disk holds a `Version` of each of these
         self._since_s, self._base_s, self.rate = 0.0, 0.0, 1.0
         self.remote_steps = 0  # counted by a node that runs in another process
         self._same_fields = False  # such a node also knows whether its last handler left its fields alone
+
+    @property
+    def peers(self) -> tuple[str, ...]:
+        """Listed on first use, because a list for every node takes quadratic memory."""
+        if not self._peers:
+            names = self._world.names
+            position = names.index(self.name)
+            self._peers = names[:position] + names[position + 1 :]
+        return self._peers
+
+    @peers.setter
+    def peers(self, peers: tuple[str, ...]) -> None:
+        self._peers = peers
+
+    @property
+    def disk(self) -> dict[str, Plain]:
+        if self.draft is None:
+            is_large = self._large and (self._large.trackers or len(self._disk) >= LARGE)
+            self.draft = Draft(self._disk, writable) if is_large else self._copy_disk()
+        return self.draft
+
+    def _copy_disk(self) -> dict[str, Plain]:
+        return {name: value if type(value) in ATOMS else writable(value) for name, value in self._disk.items()}
+
+    def stored(self) -> dict[str, Plain]:
+        """The disk's contents, for reading."""
+        return unpacked_fields(self._disk) if self._large else self._disk
+
+    def commit(self) -> dict[str, Plain]:
+        large, draft = self._large, self.draft
+        if large and type(draft) is Draft:
+            disk = dict(dict.items(draft))  # without copying the values that the handler left alone
+            if not {str}.issuperset(map(type, disk)):
+                disk = with_text_keys(disk)
+            versions = large.versions(disk)
+            written = {name: value for name, value in replaced(disk, self._disk).items() if name not in versions}
+            disk |= versions | checked(written, self.name, "store", "ctx.disk")
+            self._disk, self.draft = disk, None
+        else:
+            super().commit()
+        if large and large.count_copy():
+            large.track(self._disk)
+        return self._disk
 
     @property
     def now_s(self) -> float:
@@ -85,7 +146,7 @@ class WorldContext(Context):
 
     def copy_to(self, twin: WorldContext) -> None:
         """Give another world's context the same disk, clock and chance."""
-        twin._disk = copied(self._disk)
+        twin._disk, twin._large = self._copy_disk(), self._large and LargeFields()
         twin._since_s, twin._base_s, twin.rate = self._since_s, self._base_s, self.rate
         if self._stream is not None:
             twin.random.setstate(self._stream.getstate())
@@ -96,7 +157,7 @@ class WorldContext(Context):
             "name": self.name,
             "names": [self.name, *self.peers],
             "fields": fields,
-            "disk": self._disk,
+            "disk": self.stored(),
             "event": event,
             "now_s": self.now_s,
             "stream": (self._world.run_number, stream_text(self._world.scenario.seed, "node", self.name)),
@@ -112,9 +173,9 @@ class _Slot:
     __slots__ = ("ctx", "factory", "held", "links", "name", "node", "shown", "shown_disk", "status", "timers", "watch")
     __slots__ += ("variables",)
 
-    def __init__(self, world: World, name: str, names: tuple[str, ...], factory: Factory) -> None:
+    def __init__(self, world: World, name: str, factory: Factory) -> None:
         self.name, self.factory = name, factory
-        self.ctx = WorldContext(world, name, names)
+        self.ctx = WorldContext(world, name)
         self.node: Node = Node()
         self.watch = True
         self.status = DOWN
@@ -207,6 +268,7 @@ class World:
     ) -> None:
         self.scenario = scenario or Scenario()
         self.names = tuple(nodes)
+        self._known = set(nodes)
         self.scenario.check(self.names)
         self.now_s = 0.0
         self.handled = 0
@@ -221,11 +283,11 @@ class World:
         self._heap: list[tuple[Any, ...]] = []
         self._serial = 0
         self._messages = 0
-        self._cuts: set[tuple[str, str]] = set()
+        self._cuts: Set[tuple[str, str]] = set()  # replaced, never changed
         self._loss: float | None = None
         self._ended = ""
         self._classes: dict[str, type] = {}
-        self._slots = {name: _Slot(self, name, self.names, factory) for name, factory in nodes.items()}
+        self._slots = {name: _Slot(self, name, factory) for name, factory in nodes.items()}
         weather = any(f.kind == fault.LOSS for f in self.scenario.faults)
         for slot in self._slots.values():
             slot.links = _Wires(self.scenario, slot.name, self._slots, weather)
@@ -323,10 +385,12 @@ class World:
         """What has happened so far; ValueError if the world does not record."""
         if self._rows is None:
             raise ValueError("this World doesn't record a trace; create it with record=True")
+        changes = dict(self._changes)
+        has_versions = Version in map(type, chain.from_iterable(map(dict.values, changes.values())))
         return Trace(
             nodes=self.names,
             rows=tuple(self._rows),
-            changes=dict(self._changes),
+            changes=Lazy(changes, unpacked_fields) if has_versions else changes,
             timers=dict(self._timers_set),
             tracebacks=dict(self._tracebacks),
             end_s=self.now_s,
@@ -344,9 +408,8 @@ class World:
         """
         factories = {name: slot.factory for name, slot in self._slots.items()}
         twin = World(factories, scenario or self.scenario, record=False)
-        for name in ("now_s", "handled", "_serial", "_messages", "_loss", "_ended"):
+        for name in ("now_s", "handled", "_serial", "_messages", "_cuts", "_loss", "_ended"):
             setattr(twin, name, getattr(self, name))
-        twin._cuts = set(self._cuts)
         twin._rows = None if self._rows is None else self._rows[:]
         twin._states = self._states
         twin._changes, twin._timers_set = dict(self._changes), dict(self._timers_set)
@@ -406,6 +469,8 @@ class World:
         slot.watch = not isinstance(slot.node, Elsewhere)
         if slot.watch:
             self._classes[slot.name] = type(slot.node)
+            # A node in another process sends new objects every time, so there's nothing to track.
+            slot.shown.large, slot.ctx._large = LargeFields(), LargeFields()
         slot.variables = variables if slot.watch and slots_of(type(slot.node)) else vars
         self._handle(slot, slot.node.on_start)
 
@@ -598,11 +663,15 @@ class World:
             self._loss = item.rate
             self._log("loss", "", detail=item.rate)
         else:
-            if kind == fault.CUT:
-                self._cuts.add((item.node, item.other))
-            else:
-                self._cuts = across(item.groups)
-            self._log("cut", "", detail=sorted(self._cuts))
+            self._cut(self._cuts | {(item.node, item.other)} if kind == fault.CUT else Partition(item.groups))
+
+    def _cut(self, links: Set[tuple[str, str]]) -> None:
+        if type(links) is Partition and len(links) > _LINKS_LISTED_MAX:
+            self._cuts = links
+            self._log("cut", "", detail=links)
+        else:
+            self._cuts = set(links)
+            self._log("cut", "", detail=sorted(links))
 
     def _strike_node(self, item: Fault, slot: _Slot) -> None:
         match item.kind:
@@ -713,11 +782,6 @@ class World:
     def _go_on(self, desk: _Desk) -> None:
         desk.request = ""
         self._at(self.now_s + desk.client.pause_s, self._next_call, desk)
-
-
-def across(groups: tuple[tuple[str, ...], ...]) -> set[tuple[str, str]]:
-    """The links, as (source, target), that a partition into these groups cuts."""
-    return {(a, b) for one in groups for other in groups if one is not other for a in one for b in other}
 
 
 def simulate(

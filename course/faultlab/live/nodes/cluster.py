@@ -20,7 +20,8 @@ from faultlab.live.nodes.errors import ClusterError, RejectedError, _check_secon
 from faultlab.live.nodes.runner import Runner, decode, encode
 from faultlab.live.nodes.session import Session, not_running
 from faultlab.live.nodes.supervisor import Supervisor
-from faultlab.sim import faults, handler_errors, node, plain, world
+from faultlab.sim import faults, handler_errors, node, plain
+from faultlab.sim.cuts import Partition
 from faultlab.sim.history.operations import Operation
 from faultlab.sim.trace import Trace
 
@@ -136,7 +137,7 @@ class NodeCluster:
         """Cut all links between groups, written "A | B C" or as lists of names. This replaces earlier cuts."""
         (fault,) = faults.partition(groups, 0)  # The simulator's fault parses and validates the groups.
         session = self._require_session(*sorted(fault.names(), key=str))
-        session.run(session.supervisor.cut(world.across(fault.groups)))
+        session.run(session.supervisor.cut(set(Partition(fault.groups))))
 
     def cut(self, source: str, target: str) -> None:
         """Block messages from `source` to `target`. The reverse direction keeps working."""

@@ -21,9 +21,9 @@ from itertools import repeat
 from operator import is_
 from typing import Any
 
-from faultlab.live.nodes import shapes
-from faultlab.live.nodes.matching import ANCHOR, Match, all_immutable, match_entries, match_items, same, same_elements
+from faultlab.sim import shapes
 from faultlab.sim.codec import Classes, pack, unpack
+from faultlab.sim.matching import ANCHOR, Match, all_immutable, match_entries, match_items, same, same_elements
 from faultlab.sim.parts import Unsupported
 from faultlab.sim.plain import DEPTH_MAX, copied, plain
 

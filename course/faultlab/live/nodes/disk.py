@@ -14,17 +14,15 @@ import os
 import re
 import zlib
 from collections.abc import Iterator
-from itertools import compress, repeat
-from operator import is_not
 from pathlib import Path
 from typing import Any
 
 from faultlab.errors import FaultlabError
 from faultlab.i18n import N_, _
-from faultlab.live.nodes import delta, matching
-from faultlab.live.nodes.draft import Draft
+from faultlab.live.nodes import delta
 from faultlab.live.nodes.watermark import Watermark
-from faultlab.sim import codec, node, plain
+from faultlab.sim import codec, matching, node, plain
+from faultlab.sim.draft import Draft, replaced
 
 FILE_NAME = "disk.log"
 VERSION = 1
@@ -66,7 +64,7 @@ class Disk:
         return 0 if self._log is None else self._log.bytes_written
 
     def draft(self) -> dict[str, Any]:
-        return Draft(self.contents)
+        return Draft(self.contents, delta.snapshot)
 
     def save(self, draft: dict[str, Any], owner: str = "A node") -> list[str]:
         """Store `draft` atomically and durably, and return the sorted names that changed.
@@ -85,9 +83,7 @@ class Disk:
             self._log.append(change)
             self._log.compact_if_due(new)
         self.contents = new
-        # This finds the names whose values are new objects, without a Python loop over all the others.
-        replaced = compress(new, map(is_not, new.values(), map(old.get, new, repeat(_MISSING))))
-        changed = [name for name in replaced if not matching.same([old.get(name, _MISSING)], [new[name]])]
+        changed = [name for name in replaced(new, old) if not matching.same([old.get(name, _MISSING)], [new[name]])]
         return sorted([*changed, *(old.keys() - new.keys())])
 
     def close(self) -> None:

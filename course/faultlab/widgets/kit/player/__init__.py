@@ -176,7 +176,7 @@ class Wire:
             request_id, body = detail[:2]
             return self._intern(_display_text(body)), self._intern(str(request_id))
         if kind == "cut":
-            return self._intern(json.dumps(detail)), -1
+            return self._intern(json.dumps(list(detail))), -1
         if not isinstance(detail, str):
             return self._intern(_display_text(detail)), -1
         return self._intern(said(detail) if kind in ("note", "error", "end") else detail), -1

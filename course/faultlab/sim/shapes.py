@@ -1,4 +1,4 @@
-"""One view of all containers and objects, so that deltas don't need a case for each class.
+"""One view of all containers and objects, so that deltas and versions don't need a case for each class.
 
 A sequence or a set has items, and a mapping has keys and items. An object is a mapping too: its keys are the positions
 of its `Parts.args`, followed by its attribute names. Anything else is a leaf, which is only stored as a whole.
@@ -6,7 +6,6 @@ of its `Parts.args`, followed by its attribute names. Anything else is a leaf, w
 
 from collections import OrderedDict
 from collections.abc import Iterator
-from functools import lru_cache
 from itertools import chain
 from typing import Any
 
@@ -19,7 +18,7 @@ ATOMS = frozenset({type(None), bool, int, str, bytes})
 _SHAPES = {list: SEQUENCE, tuple: SEQUENCE, set: SET, frozenset: SET, dict: MAPPING, OrderedDict: MAPPING}
 
 
-@lru_cache(maxsize=4096)
+@parts.per_class
 def shape(kind: Any) -> str:
     if kind in _SHAPES:
         return _SHAPES[kind]

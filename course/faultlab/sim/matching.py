@@ -11,7 +11,7 @@ from itertools import compress, repeat, starmap, zip_longest
 from operator import is_, is_not
 from typing import Any, NamedTuple
 
-from faultlab.live.nodes import shapes
+from faultlab.sim import shapes
 from faultlab.sim.text import fingerprint
 
 # This many equal items in a row show that two lists are back in step. Fewer would match by accident, and in
