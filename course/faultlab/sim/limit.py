@@ -80,6 +80,7 @@ class Watchdog:
         self._observer: hangs.Observer | None = None  # of the watched call; most return before they need one
         self.limit_s = wait_s  # the real time that a handler has, which its caller may enforce instead
         self.hang: hangs.Hang | None = None
+        self.ends_on_any_hang = False  # see `TimeLimit`
 
     def __enter__(self) -> "Watchdog":
         self._caller = sys._getframe(1)
@@ -114,7 +115,7 @@ class Watchdog:
         wait_s = max(self._wait_s, REST_S) if self._interruptions else self._wait_s
         if self._cpu_clock() - self._started_cpu_s > work_s or time.monotonic() - self._started_s > wait_s:
             self._interrupt(self._observed().blame(frames, self._work_s))
-        elif self._is_innermost() and (hang := self._observed().look(frames)) and self._running() == call:
+        elif self._is_in_charge() and (hang := self._observed().look(frames)) and self._running() == call:
             lock = hangs.awaited_lock(frames[0]) if hang.kind == hangs.LOCK and self._signal is None else None
             self._interrupt(hang)
             if lock is not None:
@@ -127,8 +128,8 @@ class Watchdog:
             if self in _monitor.watchdogs and self.hang is None:
                 self._interrupt(self._observed().blame(self._frames(), self.limit_s))
 
-    def _is_innermost(self) -> bool:
-        return _innermost(self._thread_id, self._lane) is self
+    def _is_in_charge(self) -> bool:
+        return _in_charge(self._thread_id, self._lane) is self
 
     def _watch(self, call: int | None) -> None:
         self._watched_call, self._interruptions, self._observer = call, 0, None
@@ -180,16 +181,20 @@ class Watchdog:
             raise self._to_raise
 
 
-def _innermost(thread_id: int, lane: int) -> Watchdog | None:
-    for watchdog in reversed([*_monitor.watchdogs]):
+def _in_charge(thread_id: int, lane: int) -> Watchdog | None:
+    """Return the watchdog that stops a recognized hang in this lane, which is normally the innermost."""
+    chosen = None
+    for watchdog in [*_monitor.watchdogs]:
         if watchdog._thread_id == thread_id and watchdog._lane == lane and watchdog._running() is not None:
-            return watchdog
-    return None
+            chosen = watchdog
+            if watchdog.ends_on_any_hang:
+                break
+    return chosen
 
 
 def _guarding() -> Watchdog | None:
     """Return the watchdog of the code that calls this, which the monitor may not have looked at yet."""
-    watchdog = _innermost(threading.get_ident(), lanes.now())
+    watchdog = _in_charge(threading.get_ident(), lanes.now())
     if watchdog and (call := watchdog._running()) != watchdog._watched_call:
         watchdog._watch(call)
     return watchdog
@@ -295,11 +300,13 @@ if hasattr(os, "register_at_fork"):
 class TimeLimit:
     """Limits one call to `work_s` of CPU time and `wait_s` of wall-clock time, by raising `error` inside it.
 
-    If a blocked call can't be interrupted, `run` raises `error` itself `REST_S` later and abandons its thread."""
+    If a blocked call can't be interrupted, `run` raises `error` itself `REST_S` later and abandons its thread.
+    With `ends_on_any_hang`, a node's handler that hangs ends the whole call, instead of crashing only its node."""
 
     work_s: float = WORK_S
     wait_s: float = WAIT_S
     error: type[BaseException] = HandlerTimeout
+    ends_on_any_hang: bool = False
 
     def run(self, function: Callable[[], Result]) -> Result:
         results: list[Result] = []
@@ -307,7 +314,9 @@ class TimeLimit:
 
         def call() -> None:
             try:
-                with Watchdog(lambda: None if results or errors else 1, self.work_s, self.wait_s, self.error):
+                watchdog = Watchdog(lambda: None if results or errors else 1, self.work_s, self.wait_s, self.error)
+                watchdog.ends_on_any_hang = self.ends_on_any_hang
+                with watchdog:
                     results.append(function())
             except BaseException as error:
                 errors.append(error)

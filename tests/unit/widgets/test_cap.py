@@ -355,7 +355,7 @@ def test_a_class_that_raises_is_named_in_one_line():
 
 @pytest.mark.slow
 def test_a_class_that_hangs_is_stopped():
-    assert "hangs ran too long" in cap_panel(mine("Hangs", on_request=hangs)).view["notice"]
+    assert "endless loop" in cap_panel(mine("Hangs", on_request=hangs)).view["error"]
 
 
 class Silent(Node):

@@ -21,7 +21,7 @@ def time_limit(work_s: float = LEARNER_TIME_MAX_S, wait_s: float = LEARNER_WAIT_
     """Return a limit that stops an endless loop after `work_s` of CPU time, and a deadlock after `wait_s`.
 
     Use it as `time_limit().run(function)`. It works in whichever thread the kernel handles the browser's messages."""
-    return TimeLimit(work_s, wait_s, LearnerTimeout)
+    return TimeLimit(work_s, wait_s, LearnerTimeout, ends_on_any_hang=True)
 
 
 def explain(error: BaseException) -> str:
