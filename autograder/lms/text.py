@@ -5,5 +5,5 @@ import unicodedata
 
 def tidy(text: str) -> str:
     """Collapse whitespace, remove invisible characters, and normalize to NFC (macOS stores й as two code points)."""
-    visible = "".join(c for c in text if c.isprintable() or c.isspace())
+    visible = text if text.isprintable() else "".join(c for c in text if c.isprintable() or c.isspace())
     return unicodedata.normalize("NFC", " ".join(visible.split()))

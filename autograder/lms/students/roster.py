@@ -21,7 +21,7 @@ from autograder.lms.teams.team_columns import ANYONE, Columns, title_of
 from autograder.lms.teams.team_lists import Entry
 from autograder.lms.text import tidy
 from autograder.workflow.course import CourseError
-from faultlab.i18n import N_, _
+from faultlab.i18n import N_, _, number
 
 # The column titles for each field, normalized with `title_of`.
 TITLES = {
@@ -90,6 +90,9 @@ def _parse_text(text: str) -> Roster:
         for columns in layout:
             students = _people_in(raw + padding, header, columns, line, has_teams)
             entries += [Entry(line, person, row + padding) for person in students]
+        if len(entries) > tables.ROWS_MAX:  # a team's row lists many students
+            message = N_("The file exceeds the limit of {n} students. Check that this is the right file.")
+            raise CourseError(_(message, n=number(tables.ROWS_MAX)))
     entries, skipped = admission.active_students(header, entries)
     people = _merge_duplicates(entries)
     if not people:

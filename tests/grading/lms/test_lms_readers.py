@@ -76,7 +76,7 @@ def test_spaces_after_a_quoted_cell_are_dropped_and_its_text_is_kept():
         cells = [["".join(rng.choices('a" \n' + separator, k=rng.randrange(8))) for _n in range(3)] for _n in range(3)]
         quoted = [['"' + cell.replace('"', '""') + '"' + " " * rng.randrange(3) for cell in row] for row in cells]
         text = "\n".join(map(separator.join, quoted))
-        assert [row for _line, row in tables.rows(text, separator, clean=str)] == cells, text
+        assert [row for _line, row in tables.rows(text, separator, clean=str)] == list(filter(any, cells)), text
 
 
 def test_only_rows_with_data_count_toward_the_limit(monkeypatch):
@@ -85,6 +85,18 @@ def test_only_rows_with_data_count_toward_the_limit(monkeypatch):
     assert len(roster.parse(text.encode())) == 2
     with pytest.raises(CourseError, match="limit of 3 rows"):
         roster.parse(f"{text}3,Eve".encode())
+
+
+def test_a_long_table_is_refused_before_it_is_parsed(monkeypatch):
+    monkeypatch.setattr(tables, "ROWS_MAX", 3)
+    with pytest.raises(CourseError, match="limit of 3 rows"):
+        tables.decode(b"id;score\r1;2\r2;2\r3;2")
+    with pytest.raises(CourseError, match="limit of 3 rows"):
+        tables.decode(b"id" + b"\n" * (tables.LINES_MAX + 1))
+    with pytest.raises(CourseError, match="limit of 3 students"):
+        roster.parse(b"team,members\nRed,ann;bob;cat;dan")
+    comment = 'id;comment\n1;"a, b\nc, d\ne, f\ng, h"'
+    assert tables.decode(comment.encode()) == comment
 
 
 @pytest.mark.parametrize(
