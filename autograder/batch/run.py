@@ -15,6 +15,7 @@ from autograder.batch.local import InPlace, Judges, Processes
 from autograder.batch.process import NotJudged
 from autograder.batch.regrade import Regrade
 from autograder.grades import private_tests
+from autograder.grades.record import ClassGrades
 from autograder.grades.status import RECORD
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, Settings
@@ -22,7 +23,7 @@ from autograder.nbgrader_ext import database, own_work, pipeline, private_rule, 
 from autograder.sandbox import backends, watch
 from autograder.submissions import released_files
 from autograder.submissions.notebook_cells import Data, Trusted
-from autograder.workflow import deadlines, feedback, grading_state, instructor, late_days, learner
+from autograder.workflow import deadlines, feedback, grades, grading_state, instructor, late_days, learner
 from autograder.workflow.course import Course, CourseError
 from faultlab.i18n import N_, _, ngettext
 
@@ -41,6 +42,7 @@ class Run:
     done: list[str] = field(default_factory=list)
     failed: list[str] = field(default_factory=list)
     version_notes: dict[str, str] = field(default_factory=dict)  # from `instructor.collect`
+    record: ClassGrades | None = None  # from `grades.with_related`
     # By student, the edited files that the released ones replaced.
     _replaced: dict[str, list[str]] = field(default_factory=dict, init=False)
 
@@ -60,10 +62,11 @@ class Run:
         forced = set(students) if again else set()
         if whole_class:
             forced = self._students_to_resume(regrade, students, again) or forced
-        if not self._settings.withholds_private:
+        if not (self._settings.withholds_private or private_tests.read(course.grading, assignment).is_empty):
             forced |= {s for s in students if private_tests.is_pending(course.grading, assignment, s)}
-        todo = [s for s in students if s in forced or grading_state.needs_grading(course, assignment, s)]
-        without_feedback = self._update_already_graded(sorted(set(students) - set(todo)))
+        graded, notes = self._find_graded([s for s in students if s not in forced])
+        todo = [s for s in students if s not in graded]
+        without_feedback = self._update_already_graded(sorted(graded), notes)
         for student in todo:
             if student in self.version_notes:
                 self.say(self.version_notes[student])
@@ -71,6 +74,7 @@ class Run:
         for student in without_feedback:
             self._report_outcome(student, total, self._finish(student))
         if todo:
+            self.record = None
             with closing(self._judges(todo)) as judges:
                 if again and whole_class:
                     regrade.begin(todo)
@@ -79,24 +83,27 @@ class Run:
             regrade.end()
         self._note_released_files()
         self._note_withheld_tests()
-        only = None if whole_class else (assignment, students[0])
-        for line in deadlines.replaced_on_time(course, assignment, grading_state.rows(course, only)):
+        self.record = self.record or grades.with_related(course, assignment)
+        rows = [
+            grade.notebook.row for name, grade in self.record.of(assignment).items() if whole_class or name in students
+        ]
+        for line in deadlines.replaced_on_time(course, assignment, rows):
             self.say(line)
         learner.fetch_feedback(course, assignment)
 
-    def _update_already_graded(self, graded: list[str]) -> list[str]:
+    def _update_already_graded(self, graded: list[str], notes: list[str]) -> list[str]:
         """Update the late penalties of students who are already graded, and return those who need a new page."""
         deadlines.bring_up_to_date(self.course, self.assignment, graded)
         if graded:
+            self.record = grades.with_related(self.course, self.assignment, verified=graded)
             line = ngettext(
                 "Skipped {n} submission that's already graded. Use --again to regrade.",
                 "Skipped {n} submissions that are already graded. Use --again to regrade.",
                 len(graded),
             )
-            self.say(line)
-            self._note_changed_files(graded)
-            self._note_changed_tasks(graded)
-        return feedback.due(self.course, self.assignment, graded)
+            for note in (line, *notes):
+                self.say(note)
+        return feedback.due(self.course, self.assignment, graded, self.record)
 
     @cached_property
     def _versions(self) -> dict[str, list[Data]]:
@@ -107,29 +114,32 @@ class Run:
     def _released(self) -> released_files.ReleasedFiles:
         return released_files.load(self.course.config, self.assignment)
 
-    def _note_changed_files(self, students: list[str]) -> None:
-        """Like a changed test, changed data doesn't alter a grade until the instructor asks for it."""
-        changed = {}
-        for student in students:
-            if names := self._released.changed_since(self._record_path(student), self._folder(student)):
-                changed[student] = names
+    def _find_graded(self, students: list[str]) -> tuple[set[str], list[str]]:
+        """Return the students who need no grading, and notes on what has changed since they were graded.
+
+        Like a changed test, changed data doesn't alter a grade until the instructor asks for it."""
+        graded, changed, with_other_tasks, notes = set(), {}, [], []
+        with grading_state._gradebook(self.course) as gradebook:
+            for student, record in grading_state.current_records(self.course, self.assignment, students):
+                graded.add(student)
+                if names := self._released.changed_since(record, self._folder(student)):
+                    changed[student] = names
+                if recording.has_other_tasks(gradebook, record):
+                    with_other_tasks.append(student)
         if changed:
             text = N_(
                 "These files changed after grading: {names}. The grades of {students} still use the old ones. To "
                 "update them, run `faultlab grade {name} --again`."
             )
             files = released_files.listed(set().union(*changed.values()))
-            self.say(_(text, names=files, students=released_files.listed(changed), name=self.assignment))
-
-    def _note_changed_tasks(self, students: list[str]) -> None:
-        with self.course.api.gradebook as gradebook:
-            changed = [s for s in students if recording.has_other_tasks(gradebook, self._record_path(s).parent)]
-        if changed:
+            notes.append(_(text, names=files, students=released_files.listed(changed), name=self.assignment))
+        if with_other_tasks:
             text = N_(
                 "The tasks or points have changed since an earlier version of Faultlab graded {students}. To grade "
                 "that work by the current rules, run `faultlab grade {name} --again`."
             )
-            self.say(_(text, students=released_files.listed(changed), name=self.assignment))
+            notes.append(_(text, students=released_files.listed(with_other_tasks), name=self.assignment))
+        return graded, notes
 
     def _note_released_files(self) -> None:
         if self._released.withheld:
@@ -229,7 +239,7 @@ class Run:
             self.say(caution)
 
     def _folder(self, student: str) -> Path:
-        return self.course.grading / "submitted" / student / self.assignment
+        return self.course.grading.joinpath("submitted", student, self.assignment)
 
     def _record_path(self, student: str) -> Path:
         return self.course.grading / "autograded" / student / self.assignment / RECORD

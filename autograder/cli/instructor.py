@@ -7,6 +7,7 @@ import click
 
 from autograder.cli.common import _announce_wait, _echo_lines, _lock, assignment_argument, command, echo, student_filter
 from autograder.grades import status
+from autograder.grades.record import ClassGrades
 from autograder.submissions.student_ids import key
 from autograder.workflow import (
     grading_state,
@@ -117,11 +118,13 @@ def _collect_and_grade(
         run.grade(students, again, whole_class=student is None)
     except KeyboardInterrupt:
         raise CourseError(_("Interrupted. The grades so far are saved; run the same command to resume.")) from None
-    _restore_manual_scores(course, assignment, [name for name in students if name not in run.failed])
+    if restored := team_scores.restore(course, assignment, [name for name in students if name not in run.failed]):
+        _deliver_restored_scores(course, assignment, restored)
     if run.done:
         _hint_at_written_answers(course, assignment)
     _warn_about_other_copies(course, assignment, students)
-    _report_problems(course, assignment, sorted(run.done), failed=sorted([*run.failed, *misnamed]))
+    record = None if restored else run.record
+    _report_problems(course, assignment, sorted(run.done), sorted([*run.failed, *misnamed]), record)
 
 
 @command(
@@ -185,21 +188,28 @@ def deadline(assignment: str, due: str | None, extend: str | None, students: tup
     _convert_times(course, assignment)
     if due is not None:
         deadlines.set_due(course, assignment, due)
+    extended = []
     if extension is not None:
-        student_ids = [grading_state.student_id(course, student) for student in students]
-        for student in student_ids:
+        extended = [grading_state.student_id(course, student) for student in students]
+        for student in extended:
             grading_state._require_enrolled(course, student)
-        if teammates := team_extensions.grant(course, assignment, student_ids, extension):
+        if teammates := team_extensions.grant(course, assignment, extended, extension):
             echo(_("This also applies to their teammates: {names}.", names=", ".join(teammates)))
+        extended += teammates
     team_notes = team_extensions.share(course, assignment)
     _echo_lines(team_notes)
-    if due is not None or students or team_notes:
-        for pages in instructor.update_feedback(course, assignment, grading_state.graded_students(course, assignment)):
+    has_changes = due is not None or students or team_notes
+    affected = set(extended) if extended and due is None and not team_notes else None  # None is everyone
+    if has_changes:
+        graded = [
+            name for name in grading_state.graded_students(course, assignment) if not affected or name in affected
+        ]
+        for pages in instructor.update_feedback(course, assignment, graded):
             echo(" ".join(map(course.shown, pages)))
         learner.fetch_feedback(course, assignment)
-    _echo_lines(deadlines.lines(course, assignment))
-    if due is not None or students or team_notes:
-        _echo_lines(late_days.settle(course))
+    _echo_lines(deadlines.lines(course, assignment, affected))
+    if has_changes:
+        _echo_lines(late_days.settle(course, affected))
 
 
 @command(
@@ -346,9 +356,7 @@ def _nothing_to_grade(assignment: str, student: str | None) -> str:
     return _(text, name=assignment)
 
 
-def _restore_manual_scores(course: Course, assignment: str, students: list[str]) -> None:
-    if not (restored := team_scores.restore(course, assignment, students)):
-        return
+def _deliver_restored_scores(course: Course, assignment: str, restored: list[str]) -> None:
     instructor.update_feedback(course, assignment, restored)
     learner.fetch_feedback(course, assignment)
     text = N_("Added the manual scores and comments that this work already had to the grades of {names}.")
@@ -379,10 +387,12 @@ def _convert_times(course: Course, assignment: str) -> None:
     _echo_lines(deadlines._convert_times(course, assignment), err=True)
 
 
-def _report_problems(course: Course, assignment: str, students: list[str], failed: list[str]) -> None:
+def _report_problems(
+    course: Course, assignment: str, students: list[str], failed: list[str], record: ClassGrades | None = None
+) -> None:
     """Report skipped files and feedback that must be sent manually. Raises CourseError if any submission failed."""
     _echo_lines(scores.changed_answer_notes(course, assignment, students))
-    _echo_lines(scores.after_grading(course, assignment, students))
+    _echo_lines(scores.after_grading(course, assignment, students, record))
     if misplaced := instructor.misplaced(course):
         text = N_(
             "Skipped misplaced files: {names}. To grade them, move them to grading/submitted/<student>/<assignment>/."

@@ -126,8 +126,9 @@ class _Scoring:
     def _save(self, requests: Sequence[scores.Request]) -> list[score_log.Change]:
         changes = scores.enter(self._course, self._rows, requests, self._by)
         results = {}
+        students = [request.student for request in requests]
         # A notebook that counts has a new penalty, and may get its free late days back.
-        current = grades.read(self._course, self._assignment).of(self._assignment)
+        current = grades.read(self._course, self._assignment, students=students).of(self._assignment)
         for change in changes:
             before, after = self._rows[change.student], current[change.student]
             if change.is_adjustment:
@@ -163,7 +164,7 @@ class _Scoring:
             # A first score that replaces nothing needs no review.
             if self._dry_run or change.old is not None or change.notebook_state or change.new == score_log.EXCUSED:
                 echo(scores.describe(change, self._rows[change.student]))
-        listed = [request.student for request in requests]
+        listed = dict.fromkeys(request.student for request in requests)
         _warn_about([name for name in listed if name not in self._rows], N_("Left out dropped students: {names}."))
         unscored = [name for name, row in self._rows.items() if row.get("is_exam") and "entered" not in row]
         _warn_about([name for name in unscored if name not in listed], N_("Still without a score: {names}."))

@@ -35,6 +35,10 @@ def class_grades(
     def is_selected(name: str) -> bool:
         return not assignments or name in assignments
 
+    def selected(rows: Sequence[Row]) -> list[Grade]:
+        wanted = (row for row in rows if folders.includes(row["student_id"]))
+        return [Grade.from_row(row) for row in wanted if is_selected(row["assignment"])]
+
     grading = Path(folders.root, "grading")
     stored = list(counting.mark_outdated(status.rows(gradebook, folders), folders.config, gradebook))
     people = entered.class_list(stored, () if stored else gradebook.students, grading)
@@ -55,29 +59,27 @@ def class_grades(
     rows = late_days.mark_unsettled(rows, unregistered, syllabus)
     selected_entries = {pair: entry for pair, entry in entries.items() if is_selected(entry.assignment)}
     return ClassGrades(
-        grades=[Grade.from_row(row) for row in rows if is_selected(row["assignment"])],
+        grades=selected(rows),
         scheme=syllabus.scheme,
-        unregistered=[Grade.from_row(row) for row in unregistered if is_selected(row["assignment"])],
+        unregistered=selected(unregistered),
         warnings=entered.removed_exams(selected_entries, syllabus),
         outdated=outdated,
         stored_totals=totals,
     )
 
 
-def one_grade(
+def notebook_grades(
     stored: Sequence[Row], grading: Path, syllabus: Syllabus, assignment: str, changes: Sequence[Change] | None = None
-) -> Grade | None:
-    """Return a notebook's grade from one student's stored rows, which saves reading the class for each feedback page.
+) -> dict[str, Grade]:
+    """Return grades by student from some students' stored rows, which saves reading the class for each feedback page.
 
     `changes` replaces the log of entered scores. This doesn't look for ungraded work that could take free late days.
     Raises SyllabusError."""
     entries = entered.read_all(grading) if changes is None else entered.in_effect(changes)
     rows, _outdated = _scored(stored, grading, syllabus, entries)
     doubts = waiting.Doubts(grading, syllabus, has_late_plugin=False)
-    for row in entered.apply(rows, {}, entered.overrides(entries), syllabus):
-        if row["assignment"] == assignment:
-            return Grade.from_row(doubts.add(row))
-    return None
+    rows = list(entered.apply(rows, {}, entered.overrides(entries), syllabus))
+    return {row["student_id"]: Grade.from_row(doubts.add(row)) for row in rows if row["assignment"] == assignment}
 
 
 def _scored(

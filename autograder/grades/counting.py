@@ -117,7 +117,7 @@ class Record:
 
 
 def _path(grading: Path, assignment: str) -> Path:
-    return grading / "counted" / f"{assignment}.json"
+    return grading.joinpath("counted", f"{assignment}.json")
 
 
 @until_changed

@@ -76,6 +76,7 @@ class Grade:
 
 @dataclass(frozen=True, slots=True)
 class SubmittedNotebook:
+    notebook: Notebook
     late_submission_penalty: float
     grades: list[Grade] = field(default_factory=list)
 
@@ -180,7 +181,7 @@ ASSIGNMENTS = "SELECT id, name, duedate FROM assignment ORDER BY duedate, name"
 NOTEBOOKS = "SELECT id, name, assignment_id FROM notebook"
 CELLS = "SELECT id, notebook_id, name, max_score, cell_type FROM {table} JOIN base_cell USING (id)"
 SUBMISSIONS = "SELECT id, assignment_id, student_id, timestamp, extension FROM submitted_assignment"
-SUBMITTED = "SELECT id, assignment_id, late_submission_penalty FROM submitted_notebook"
+SUBMITTED = "SELECT id, assignment_id, notebook_id, late_submission_penalty FROM submitted_notebook"
 GRADES = "SELECT notebook_id, cell_id, auto_score, manual_score, extra_credit, needs_manual_grade FROM grade"
 
 
@@ -215,8 +216,8 @@ def _read(database: Any, only: tuple[str | None, str] | None, placeholder: str) 
         submission_by_id[row_id] = Submission(_as_datetime(timestamp), _as_timedelta(extension))
         submissions[assignments[assignment_id].name, student] = submission_by_id[row_id]
     submitted_notebooks = {}
-    for row_id, submission_id, penalty in select(SUBMITTED, notebook_filter):
-        submitted_notebooks[row_id] = SubmittedNotebook(penalty or 0.0)
+    for row_id, submission_id, notebook_id, penalty in select(SUBMITTED, notebook_filter):
+        submitted_notebooks[row_id] = SubmittedNotebook(notebooks[notebook_id], penalty or 0.0)
         submission_by_id[submission_id].notebooks.append(submitted_notebooks[row_id])
     for notebook_id, cell_id, auto, manual, extra, needs_manual in select(GRADES, grade_filter):
         grade = Grade(*cells[cell_id], auto, manual, extra_credit=extra, needs_manual_grade=bool(needs_manual))

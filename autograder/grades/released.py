@@ -9,8 +9,9 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from autograder.grades import score_log
+from autograder.grades import score_log, status, waiting
 from autograder.grades.file_cache import until_changed
+from autograder.grades.record import Grade
 from autograder.grades.score_log import Change
 from autograder.submissions import files
 from autograder.submissions.student_ids import key
@@ -42,11 +43,45 @@ def _digest(*values: str | float | None) -> str:
     return files.digest(json.dumps(values).encode())[:16]
 
 
+def fingerprint(grade: Grade | None, passed_over: str | None) -> str:
+    """Digest what a page says about a grade. Work for an assignment that the course doesn't use has none."""
+    return files.digest(repr([grade.student, *_facts(grade, passed_over)]).encode())[:16] if grade else "none"
+
+
+def stamp(grade: Grade | None, passed_over: str | None, comments: Marks) -> str:
+    """Return the digest that a page carries itself. It leaves out the student, so teammates' pages can be identical."""
+    if grade is None:
+        return "none"
+    scores = sorted(f"{part.name} {part.score:.4f} {part.waits}" for part in grade.notebook.parts)
+    return _digest(repr(_facts(grade, passed_over)), *scores, *sorted(comments))
+
+
+def _facts(grade: Grade, passed_over: str | None) -> list[object]:
+    work = grade.notebook
+    times = [work.row[name] for name in ("timestamp", "duedate", "extension")]
+    scores = [] if work.score is None else [work.score, *sorted(part.score for part in work.parts)]
+    numbers = [*work.late, work.penalty, *scores]
+    doubt = grade.waiting.cause.status if grade.waiting else None
+    if doubt in (*status.STATUSES, waiting.FREE_DAYS.status):  # these can depend on work that a page doesn't know about
+        doubt = None
+    facts = [grade.entry and grade.entry.new, doubt, *times, *(f"{number:.4f}" for number in numbers)]
+    if passed_over:  # the page says why this later submission doesn't count
+        facts.append(passed_over)
+    return facts
+
+
 def read_page(grading: Path, assignment: str, student: str) -> Page:
     """If the file is missing or corrupted, nothing counts as released."""
+    return find_page(grading, assignment, student) or Page()
+
+
+def find_page(grading: Path, assignment: str, student: str) -> Page | None:
+    """Return None if no feedback was ever delivered."""
     try:
         stored = json.loads(_path(grading, assignment, student).read_bytes())
         return Page(frozenset(stored["marks"]), stored["fingerprint"])
+    except FileNotFoundError:
+        return None
     except OSError, ValueError, KeyError, TypeError:
         return Page()
 
@@ -58,7 +93,7 @@ def write_page(grading: Path, assignment: str, student: str, page: Page) -> None
 
 
 def _path(grading: Path, assignment: str, student: str) -> Path:
-    return grading / "history" / student / assignment / ".released"  # the *.json files there are verdicts
+    return grading.joinpath("history", student, assignment, ".released")  # the *.json files there are verdicts
 
 
 def changes(grading: Path) -> Sequence[Change]:

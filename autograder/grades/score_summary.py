@@ -3,7 +3,6 @@
 import datetime
 import html
 import json
-import re
 from pathlib import Path
 from typing import Any
 
@@ -11,8 +10,7 @@ from autograder.grades import calendar, page_summary, status
 from autograder.grades.late_charge import LateCharge
 
 VERSION = page_summary.VERSION
-# The template puts this tag before anything that a submission controls.
-TAG = re.compile(r'<meta name="faultlab-scores" content="([^"]*)">')
+HEAD_BYTES = 16_384  # usually enough for a page's <head>
 
 
 def dumps(submission: Any, zone: datetime.tzinfo = datetime.UTC) -> str:
@@ -30,11 +28,23 @@ def dumps(submission: Any, zone: datetime.tzinfo = datetime.UTC) -> str:
     return page_summary.dumps(row, status.status_of(submission, complete=True))
 
 
+def meta(page: Path, name: str) -> str:
+    """Return the escaped content of a page's meta tag, or "". These come before anything from a submission."""
+    try:
+        with page.open("rb", buffering=0) as file:
+            start = file.read(HEAD_BYTES)
+            head, end, _body = start.partition(b"</head>")
+            if not end:
+                head = (start + file.read()).partition(b"</head>")[0]
+    except OSError:
+        return ""
+    return head.partition(f'<meta name="{name}" content="'.encode())[2].partition(b'"')[0].decode(errors="replace")
+
+
 def read(page: Path) -> dict[str, Any]:
     """Return the fields of a `status.rows` row that a feedback page supplies, or none if it has no valid summary."""
     try:
-        match = TAG.search(page.read_text(encoding="utf-8").partition("</head>")[0])
-        summary = json.loads(html.unescape(match[1])) if match else {}  # a missing key is handled below
+        summary = json.loads(html.unescape(meta(page, "faultlab-scores")))
         if summary["version"] != VERSION or summary["status"] not in status.STATUSES:
             return {}
         cells = summary["parts"]
@@ -55,7 +65,7 @@ def read(page: Path) -> dict[str, Any]:
             row["late_charge"] = LateCharge(
                 float(charge["percent"]), int(charge["free_days"]), int(charge["free_days_left"])
             )
-    except OSError, ValueError, KeyError, TypeError, OverflowError:
+    except ValueError, KeyError, TypeError, OverflowError:
         return {}
     if summary["status"] != status.UNGRADABLE:
         score = sum(part.score for part in parts)

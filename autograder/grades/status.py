@@ -7,7 +7,8 @@ import contextlib
 import datetime
 import json
 import os
-from collections.abc import Container, Iterator, Mapping
+from collections.abc import Container, Iterable, Iterator, Mapping
+from itertools import chain, product
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -47,6 +48,7 @@ METADATA = b'\n "metadata": {'
 
 _Time = datetime.datetime | None
 _Row = Mapping[str, Any]
+type Record = Mapping[str, Any]  # the contents of `RECORD`
 _Versions = list[versions.Version]
 
 
@@ -60,16 +62,26 @@ class Part(NamedTuple):
 
 
 class Folders:
-    """The subset of nbgrader's `CourseDirectory` that `rows` needs, built from the same configuration."""
+    """The subset of nbgrader's `CourseDirectory` that `rows` needs, built from the same configuration.
 
-    def __init__(self, config: Any) -> None:
+    `students` leaves out everyone else. `verified` has (assignment, student) pairs whose work is known to be completely
+    graded, and unchanged since."""
+
+    def __init__(
+        self, config: Any, students: Iterable[str] | None = None, verified: Container[tuple[str, str]] = ()
+    ) -> None:
         settings = config.CourseDirectory
+        self._students = None if students is None else set(students)
+        self.verified = verified
         self.config = config
         self.root = os.path.abspath(settings.root)
         self.course_id = settings.course_id.strip()
         self.submitted_directory = settings.submitted_directory
         self.autograded_directory = settings.autograded_directory
         self.structure = settings.get("directory_structure", "{nbgrader_step}/{student_id}/{assignment_id}")
+
+    def includes(self, student: str) -> bool:
+        return self._students is None or student in self._students
 
     def format_path(self, nbgrader_step: str, student_id: str, assignment_id: str) -> str:
         path = self.structure.format(nbgrader_step=nbgrader_step, student_id=student_id, assignment_id=assignment_id)
@@ -84,10 +96,18 @@ def is_complete(folder: Path, expected: list[str]) -> bool:
         return False
 
 
+def record_in(graded: Path) -> Record:
+    """Return the grader's record in a graded submission's folder, or {} if it's unreadable."""
+    return submission_files._read_json_object(graded / RECORD)
+
+
 def has_changed(submitted: Path, graded: Path, expected: list[str]) -> bool:
-    """Whether the files in `submitted` differ from those that produced `graded`. False if the record is unreadable."""
+    return differs_from(record_in(graded), submitted, expected)
+
+
+def differs_from(record: Record, submitted: Path, expected: list[str]) -> bool:
+    """Whether the files in `submitted` differ from those that produced `record`. False if the record is incomplete."""
     try:
-        record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
         fingerprint = record["submission"]
         notebook = (submitted / f"{record['notebook']}.ipynb").read_bytes()
     except OSError, ValueError, KeyError, TypeError:
@@ -103,7 +123,7 @@ def _is_replaced(submitted: Path, graded: Path, expected: list[str]) -> bool:
     """A faster `has_changed`, which reads the submission only if it was touched after it was graded."""
     try:
         graded_ns = (graded / RECORD).stat().st_mtime_ns
-        paths = (submitted, *submission_files.entries(submitted))
+        paths = chain([submitted], submission_files.entries(submitted))
         is_touched = any(path.lstat().st_ctime_ns > graded_ns for path in paths)
         return is_touched and has_changed(submitted, graded, expected)
     except OSError:
@@ -179,7 +199,7 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
         sent = _sent_with_teams(course, assignment.name, Spellings([*names, *sorted(collected)]), only_student)
         students = [only_student] if only_student is not None else sorted({*names, *collected, *sent})
         for student in students:
-            if key(student) in dropped:
+            if key(student) in dropped or (isinstance(course, Folders) and not course.includes(student)):
                 continue
             row = _empty_row(assignment.name, student, names.get(student, {}), assignment.max_score)
             row |= {"duedate": assignment.duedate, "parts": ungraded_parts}
@@ -197,13 +217,12 @@ def rows(gradebook: Any, course: Any, only: tuple[str, str] | None = None) -> It
             yield row
 
 
-def _recorded_rows(gradebook: Any, course: Folders, student: str, assignments: Container[str]) -> Iterator[_Row]:
-    """Yield one student's `rows` for the work in the gradebook, without scanning the whole class's exchange."""
-    if key(student) in enrollment.dropped(Path(course.root, "grading")):
-        return
+def _recorded_rows(gradebook: Any, course: Folders, students: Iterable[str], names: Container[str]) -> Iterator[_Row]:
+    """Yield `rows` for these students' recorded work on the assignments `names`, without scanning the exchange."""
+    dropped = enrollment.dropped(Path(course.root, "grading"))
     zone = submission_times.calendar_zone(Path(course.root))
-    for assignment in gradebook.assignments:
-        if assignment.name not in assignments:
+    for student, assignment in product(students, gradebook.assignments):
+        if assignment.name not in names or key(student) in dropped:
             continue
         try:
             submission = gradebook.find_submission(assignment.name, student)
@@ -239,7 +258,8 @@ def _add_grade(row: dict[str, Any], course: Any, assignment: Any, submission: An
     """Fill in a row from its gradebook entry. `sent` has the student's submissions in the exchange."""
     expected = [notebook.name for notebook in assignment.notebooks]
     graded = Path(course.format_path(course.autograded_directory, row["student_id"], assignment.name))
-    complete = is_complete(graded, expected)
+    is_verified = isinstance(course, Folders) and (assignment.name, row["student_id"]) in course.verified
+    complete = is_verified or is_complete(graded, expected)
     # Granting an extension also creates an entry, so an entry alone doesn't mean that there's a submission.
     if complete or submission.timestamp:
         row["status"] = status_of(submission, complete)
@@ -253,7 +273,8 @@ def _add_grade(row: dict[str, Any], course: Any, assignment: Any, submission: An
     raw_score = sum(part.score for part in parts)
     row |= {"parts": parts, "raw_score": raw_score, "score": max(0.0, raw_score - penalty)}
     submitted = Path(course.format_path(course.submitted_directory, row["student_id"], assignment.name))
-    if _is_superseded(course, submitted, submission.timestamp, sent) or _is_replaced(submitted, graded, expected):
+    is_replaced = not is_verified and _is_replaced(submitted, graded, expected)
+    if is_replaced or _is_superseded(course, submitted, submission.timestamp, sent):
         row["status"] = OUTDATED
 
 
@@ -298,9 +319,11 @@ def _sent_with_teams(course: Any, assignment: str, spellings: Spellings, only: s
 
 def _is_superseded(course: Any, submitted: Path, time: _Time, sent: _Versions | None) -> bool:
     """Whether the exchange has newer, different work that the next collection will take."""
+    if not sent:
+        return False
     if (passed_over := swapping.latest_of(submitted)).is_dir():  # compare with the latest work, not with what counts
         submitted, time = passed_over, swapping.time_of(passed_over)
-    if not time or not sent:
+    if not time:
         return False
     latest = sent[-1]
     if latest.time <= time or versions.same_work(submitted, [latest]):

@@ -6,6 +6,7 @@ graded, its meaning stays the same. Otherwise, a file that's ambiguous is set as
 
 import contextlib
 import datetime
+import os
 import re
 from collections.abc import Iterable
 from pathlib import Path
@@ -53,9 +54,18 @@ def convert(root: Path, folders: Iterable[Path]) -> list[str]:
         # Grading reports a folder that can't be read or written.
         with contextlib.suppress(OSError):
             _convert(root, folder)
-            if timestamps.unreadable(folder).is_file() and not (folder / TIMESTAMP).exists():
+            if not os.path.exists(f"{folder}/{TIMESTAMP}") and timestamps.unreadable(folder).is_file():
                 notes.append(_why_set_aside(root, timestamps.unreadable(folder)))
     return notes
+
+
+def settle(root: Path, folder: Path, stored: datetime.datetime | None) -> datetime.datetime | None:
+    """Normalize one folder's timestamp, and return its time in UTC, if it has one. `stored` is the gradebook's."""
+    with contextlib.suppress(OSError):
+        if stored and (folder / TIMESTAMP).read_bytes().strip() == f"{stored} UTC".encode():
+            return stored
+        _convert(root, folder)
+    return timestamps.settle_time(folder)
 
 
 def _why_set_aside(root: Path, path: Path) -> str:
@@ -82,7 +92,10 @@ def _convert(root: Path, folder: Path) -> None:
     text = time_text.read_file(path) if path.is_file() else ""
     if not text or timestamps.AS_SUBMITTED.fullmatch(text):  # the exchange has checked its own times
         return
-    graded_path = root / "grading" / "autograded" / folder.parent.name / folder.name / TIMESTAMP
+    with contextlib.suppress(TimeError):  # most files need nothing more
+        if timestamps.IN_UTC.fullmatch(text) and read(text, root):
+            return
+    graded_path = root.joinpath("grading", "autograded", *folder.parts[-2:], TIMESTAMP)
     is_graded = time_text.read_file(graded_path) == text
     if is_graded and timestamps.IN_UTC.fullmatch(text):
         return

@@ -7,7 +7,7 @@ carries its doubt under `doubt`.
 import datetime
 import json
 import shlex
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -116,6 +116,7 @@ class Doubts:
         policy = syllabus.late
         self._has_penalty = bool(policy.percent_per_day and policy.max_percent) if policy else has_late_plugin
         self._held_by = cache(self._find_held)
+        self._private_tests = cache(partial(private_tests.read, grading))
 
     def add(self, row: Row) -> Row:
         cause = self._of_exam(row) if row.get("is_exam") else self._of_notebook(row)
@@ -154,7 +155,7 @@ class Doubts:
                 return UNDATED
             if row["late"] and not row["extension"] and (student, name) in self._imports.ungranted:
                 return UNGRANTED
-        if private_tests.is_pending(self._grading, name, student):
+        if not self._private_tests(name).is_empty and private_tests.is_pending(self._grading, name, student):
             return PRIVATE_TESTS
         if "adjusted" in row and entered.notebook_state(row) != row["adjusted"].notebook_state:
             return CHANGED_NOTEBOOK

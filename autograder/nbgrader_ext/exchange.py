@@ -153,6 +153,7 @@ class Collect(ExchangeCollect):
 
     told: Mapping[str, str] = MappingProxyType({})
     notes: Sequence[str] = ()
+    chooses = True  # False if the caller runs `earlier_work.choose` itself
     # The verified time of each submission to copy, by its folder's name.
     _times: Mapping[str, datetime.datetime] = MappingProxyType({})
 
@@ -160,6 +161,8 @@ class Collect(ExchangeCollect):
         earlier_work, course = _workflow("earlier_work"), _course(self)
         earlier_work.restore_latest(course, self.coursedir.assignment_id)
         super().start()
+        if not self.chooses:
+            return
         for student, reason in earlier_work.choose(course, self.coursedir.assignment_id).items():
             self.log.warning("%s: %s", student, reason)
 

@@ -12,7 +12,16 @@ from nbconvert.exporters import HTMLExporter
 from nbconvert.filters import Highlight2HTML
 from nbgrader.preprocessors import GetGrades
 
-from autograder.grades import page_summary, rubric_lines, score_summary, status, submission_times, syllabus
+from autograder.grades import (
+    counting,
+    page_summary,
+    released,
+    rubric_lines,
+    score_summary,
+    status,
+    submission_times,
+    syllabus,
+)
 from autograder.grades.record import Grade
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import explanation, unreleased
@@ -49,6 +58,9 @@ class GetScores(GetGrades):
                     metadata.update(score=grade.score, points=points[name], waits=bool(grade.needs_manual_grade))
                     metadata["changes"] = explanation.staff_changes(grade, metadata.get("comment") or "", points[name])
             notebooks = submitted.assignment.notebooks
+            marks = frozenset(released.comment_mark(name, each.manual_comment) for name, each in comments.items())
+            passed_over = counting.passed_over(root / "grading", target["assignment"], target["student"])
+            target["stamp"] = released.stamp(record, passed_over, marks - {""})
             penalty = submitted.late_submission_penalty or 0
             stored_penalty = sum(each.late_submission_penalty or 0 for each in notebooks)
             # Add these up here, because nbgrader's own total scans every grade in the course.

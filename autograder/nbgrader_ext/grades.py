@@ -1,7 +1,8 @@
 """Where nbgrader's steps and pages get the grade record (`grades/record.py`)."""
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
+from itertools import product
 from pathlib import Path
 
 from nbgrader.api import Gradebook
@@ -26,10 +27,22 @@ def of_student(config: Config, url: str, assignment: str, student: str) -> Grade
     folders = status.Folders(config)
     rules = syllabus.load(Path(folders.root, syllabus.FILE))
     with _open(folders, url, (None, student)) as tables:
-        stored = list(status._recorded_rows(tables, folders, student, {assignment, *rules._free_days_limits}))
+        stored = list(status._recorded_rows(tables, folders, [student], {assignment, *rules._free_days_limits}))
         if view := unreleased.visible.get():
             stored = [unreleased.without_hidden_scores(row, tables, view) for row in stored]
-    return compute.one_grade(stored, Path(folders.root, "grading"), rules, assignment, view.changes if view else None)
+    changes = view.changes if view else None
+    return compute.notebook_grades(stored, Path(folders.root, "grading"), rules, assignment, changes).get(student)
+
+
+def free_days(config: Config, url: str, assignment: str, students: Collection[str]) -> dict[str, int]:
+    """Return the free late days that these students spend on an assignment. Raises SyllabusError."""
+    rules = syllabus.load(Path(config.CourseDirectory.root, syllabus.FILE))
+    names = {assignment, *rules._free_days_limits}
+    folders = status.Folders(config, verified=set(product(names, students)))  # the days depend on times, not on files
+    with _open(folders, url) as tables:
+        stored = list(status._recorded_rows(tables, folders, students, names))
+    grades = compute.notebook_grades(stored, Path(folders.root, "grading"), rules, assignment)
+    return {student: grade.late.free_days for student, grade in grades.items()}
 
 
 @contextlib.contextmanager

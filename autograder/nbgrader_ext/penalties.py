@@ -1,16 +1,18 @@
 """Late penalties: the policy in `course.toml`, and recalculation outside `nbgrader autograde`."""
 
+import datetime
+from collections.abc import Container
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
-from nbformat.v4 import new_notebook
-from nbgrader.api import Gradebook, SubmittedNotebook
+from nbgrader.api import Assignment, Grade, Gradebook, Notebook, SubmittedAssignment, SubmittedNotebook
 from nbgrader.converters.base import BaseConverter, NbGraderException
 from nbgrader.plugins import LateSubmissionPlugin
 from nbgrader.preprocessors import AssignLatePenalties
+from sqlalchemy import func, update
 
-from autograder.grades import calendar, submission_times, syllabus
+from autograder.grades import calendar, status, submission_times, syllabus
 from autograder.grades.syllabus_dates import Applied
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.nbgrader_ext import grades
@@ -79,9 +81,61 @@ class AssignPenalties(AssignLatePenalties):
         self.plugin_inst = plugin_class(parent=self)
 
 
-def update_penalty(api: Any, gradebook: Gradebook, assignment: str, student: str, notebook: SubmittedNotebook) -> None:
-    """Apply the course's late policy to a graded notebook."""
-    target = {"assignment": assignment, "student": student, "notebook": notebook.name, "db_url": api.coursedir.db_url}
-    AssignPenalties(parent=api).preprocess(new_notebook(), {"nbgrader": target})
-    # The preprocessor wrote through its own database session, so our copy of the row is stale.
-    gradebook.db.expire(notebook)
+class _Graded(NamedTuple):
+    """One student's notebook in the gradebook."""
+
+    id: str
+    student: str
+    name: str
+    timestamp: datetime.datetime | None
+    extension: datetime.timedelta | None
+    penalty: float | None
+    score: float
+
+
+def update_penalties(api: Any, gradebook: Gradebook, assignment: str, students: Container[str] | None = None) -> None:
+    """Store the penalties that `AssignPenalties` would give, for everyone or for `students`, in one transaction."""
+    due = gradebook.find_assignment(assignment).duedate
+    notebooks = [each for each in _graded(gradebook, assignment) if students is None or each.student in students]
+    late = {each: time for each in notebooks if (time := status._late(each.timestamp, due, each.extension))}
+    penalties = _penalties(api, gradebook, assignment, late) if late else {}
+    changed = [each for each in notebooks if penalties.get(each) != each.penalty]
+    if rows := [{"id": each.id, "late_submission_penalty": penalties.get(each)} for each in changed]:
+        gradebook.db.execute(update(SubmittedNotebook), rows)
+        gradebook.db.commit()
+
+
+def _graded(gradebook: Gradebook, assignment: str) -> list[_Graded]:
+    """One query, because nbgrader's models make several for each student."""
+    sent, notebook = SubmittedAssignment, SubmittedNotebook
+    columns = notebook.id, sent.student_id, Notebook.name, sent.timestamp, sent.extension
+    query = gradebook.db.query(*columns, notebook.late_submission_penalty).select_from(notebook)
+    query = query.join(notebook.assignment).join(notebook.notebook).join(sent.assignment)
+    query = query.filter(Assignment.name == assignment)
+    totals = gradebook.db.query(Grade.notebook_id, func.sum(Grade.score)).group_by(Grade.notebook_id)
+    scores = dict(totals.filter(Grade.notebook_id.in_(query.with_entities(notebook.id))).all())
+    return [_Graded._make([*row, scores.get(row.id, 0.0)]) for row in query]
+
+
+def _penalties(
+    api: Any, gradebook: Gradebook, assignment: str, late: dict[_Graded, datetime.timedelta]
+) -> dict[_Graded, float]:
+    rules, url = syllabus.load(_root(api.config) / syllabus.FILE), api.coursedir.db_url
+    students = {notebook.student for notebook in late}
+    free_days = grades.free_days(api.config, url, assignment, students) if rules._free_days else {}
+    # A course's own plugin can look up the submission through its parent.
+    step = AssignLatePenalties(parent=api)
+    step.gradebook, step.db_url, step.assignment_id = gradebook, url, assignment
+    penalties = {}
+    for notebook, time in late.items():
+        if rules.late and notebook.timestamp:
+            span = calendar.between(notebook.timestamp - time, notebook.timestamp, rules.timezone)
+            days = span.days_started - free_days.get(notebook.student, 0)
+            penalty = rules.late.penalty(notebook.score, time.total_seconds(), days)
+        else:
+            step.student_id, step.notebook_id = notebook.student, notebook.name
+            step.init_plugin()
+            penalty = step.plugin_inst.late_submission_penalty(notebook.student, notebook.score, time.total_seconds())
+        if penalty is not None:
+            penalties[notebook] = step._check_late_penalty(notebook, penalty)
+    return penalties

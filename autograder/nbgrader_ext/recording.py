@@ -13,11 +13,12 @@ import json
 from pathlib import Path
 from typing import Any
 
-from nbgrader.api import BaseCell, Comment, Grade, Gradebook, MissingEntry
+from nbgrader.api import BaseCell, Comment, Grade, Gradebook
 from nbgrader.preprocessors import SaveAutoGrades
 from nbgrader.utils import compute_checksum, determine_grade, is_grade, is_solution, is_task
 
-from autograder.grades.status import RECORD
+from autograder.grades.gradebook import Gradebook as Tables
+from autograder.grades.status import RECORD, Record
 from autograder.judge.job import versions
 from autograder.nbgrader_ext.changed_answers import ChangedAnswers
 from autograder.submissions.files import digest
@@ -141,25 +142,22 @@ def _flag_for_review(grade: Grade, has_changed: bool) -> None:
         grade.needs_manual_grade = True  # rule 2
 
 
-def is_recorded(gradebook: Gradebook, graded: Path) -> bool:
-    """Return whether the gradebook's scores match the record in the folder `graded`, and so do its cells and points.
+def is_recorded(tables: Tables | Gradebook, record: Record) -> bool:
+    """Return whether the gradebook's scores match a record, and so do its cells and points.
 
     Regrading for new cells or points would also apply any new rules, so those count only if the rules are the same."""
-    if not (found := _recorded(gradebook, graded)):
+    if not (submitted := _entry_for(tables, record)):
         return False
-    record, submitted = found
-    if record.get("versions", {}).get("checks") == versions()["checks"] and has_other_tasks(gradebook, graded):
+    if record.get("versions", {}).get("checks") == versions()["checks"] and has_other_tasks(tables, record):
         return False
-    query = gradebook.db.query(BaseCell.name, Grade.auto_score).join(Grade, Grade.cell_id == BaseCell.id)
-    scores = dict(query.filter(Grade.notebook_id == submitted.id).all())
+    scores = {grade.name: grade.auto_score for grade in submitted.grades}
     return all(scores.get(name) == verdict["score"] for name, verdict in record["verdicts"].items())
 
 
-def has_other_tasks(gradebook: Gradebook, graded: Path) -> bool:
-    """Return whether a task was added, or a cell's points changed, since the record in the folder `graded`."""
-    if not (found := _recorded(gradebook, graded)):
+def has_other_tasks(tables: Tables | Gradebook, record: Record) -> bool:
+    """Return whether a task was added, or a cell's points changed, since a record was made."""
+    if not (submitted := _entry_for(tables, record)):
         return False
-    record, submitted = found
     cells = submitted.notebook.grade_cells
     if "answers" in record and any(cell.name not in record["answers"] for cell in cells):
         return True
@@ -167,12 +165,12 @@ def has_other_tasks(gradebook: Gradebook, graded: Path) -> bool:
     return any(points.get(cell.name) not in (None, cell.max_score) for cell in cells)
 
 
-def _recorded(gradebook: Gradebook, graded: Path) -> tuple[Any, Any] | None:
-    """Return the record in a folder and the gradebook's entry for it, or None if either is missing."""
+def _entry_for(tables: Tables | Gradebook, record: Record) -> Any:
+    """Return the gradebook's submitted notebook that a record is about, or None."""
     try:
-        record = json.loads((graded / RECORD).read_text(encoding="utf-8"))
-        return record, gradebook.find_submission_notebook(record["notebook"], record["assignment"], record["student"])
-    except OSError, ValueError, KeyError, MissingEntry:
+        notebooks = tables.find_submission(record["assignment"], record["student"]).notebooks
+        return {each.notebook.name: each for each in notebooks}[record["notebook"]]
+    except ValueError, KeyError:  # nbgrader's MissingEntry is a ValueError
         return None
 
 

@@ -9,6 +9,7 @@
 4. Submitted files are never deleted.
 """
 
+import fnmatch
 import hashlib
 import json
 import os
@@ -48,8 +49,16 @@ def is_notebook(path: Path) -> bool:
     return path.suffix.lower() == ".ipynb" and not path.name.startswith(".") and path.is_file()
 
 
-def notebooks(folder: Path) -> list[Path]:
-    return sorted(filter(is_notebook, folder.glob("*")))
+def notebooks(folder: Path, without: Collection[str] = ()) -> list[Path]:
+    names = [name for name in _names_in(folder) if name.lower().endswith(".ipynb") and name not in without]
+    return sorted(filter(is_notebook, (folder / name for name in names)))
+
+
+def _names_in(folder: Path | str) -> list[str]:
+    try:
+        return os.listdir(folder)
+    except OSError:
+        return []
 
 
 def notebook_named(folder: Path, name: str) -> Path | None:
@@ -67,9 +76,14 @@ def readable(path: Path | str) -> str:
 
 
 def students(place: Path, assignment: str) -> list[str]:
-    """Return the IDs of the students who have a folder `<place>/<student>/<assignment>`."""
-    names = [path.parent.name for path in place.glob(f"*/{assignment}") if path.is_dir()]
-    return sorted(name for name in names if not name.startswith((".", "__MACOSX")))
+    """Return the IDs of the students who have a folder `<place>/<student>/<assignment>`, which may have a `*`."""
+    names = sorted(name for name in _names_in(place) if not name.startswith((".", "__MACOSX")))
+
+    def has_folder(parent: str) -> bool:
+        candidates = fnmatch.filter(_names_in(parent), assignment) if "*" in assignment else [assignment]
+        return any(os.path.isdir(f"{parent}/{candidate}") for candidate in candidates)
+
+    return [name for name in names if has_folder(f"{place}/{name}")]
 
 
 def finish_swaps(submitted: Path) -> None:
@@ -87,13 +101,13 @@ def misplaced(place: Path, assignments: Collection[str]) -> list[str]:
     paths = notebooks(place)
     for student in _readable_folders(place):
         paths += notebooks(student)
-        paths += [path for path in _readable_folders(student) if path.name not in assignments and notebooks(path)]
+        paths += [path for path in _readable_folders(student, without=assignments) if notebooks(path)]
     return sorted(readable(path.relative_to(place)) for path in paths)
 
 
-def _readable_folders(parent: Path) -> list[Path]:
-    folders = [path for path in parent.glob("*") if not path.name.startswith((".", "__MACOSX")) and path.is_dir()]
-    return [folder for folder in folders if os.access(folder, os.R_OK | os.X_OK)]
+def _readable_folders(parent: Path, without: Collection[str] = ()) -> list[Path]:
+    names = [name for name in _names_in(parent) if name not in without and not name.startswith((".", "__MACOSX"))]
+    return [path for name in names if (path := parent / name).is_dir() and os.access(path, os.R_OK | os.X_OK)]
 
 
 @dataclass(frozen=True)
@@ -143,7 +157,8 @@ def beside(folder: Path, without: Collection[str] = (), links: bool = False) -> 
     """Read the supporting files in `folder` (rule 2), except for the relative paths in `without`.
 
     `links` follows symlinks. Use it only in the learner's own folder, because a link can point anywhere."""
-    paths = [path for path in entries(folder, links) if str(path.relative_to(folder)) not in without]
+    skipped = {os.path.normpath(f"{folder}/{name}") for name in without}
+    paths = [path for path in entries(folder, links) if os.path.normpath(path) not in skipped]
     result = Beside()
     bytes_left = BYTES_MAX
     # An import keeps a file that Canvas renamed under both names, so a large file's second copy is free.
@@ -197,25 +212,25 @@ def entries(folder: Path, links: bool = False) -> Iterator[Path]:
     while queue:
         parent = queue.popleft()
         try:
-            names = [name for name in os.listdir(parent) if not name.startswith(".") and name not in NOT_HANDED_IN]
+            with os.scandir(parent) as listing:
+                found = [entry for entry in listing if entry.name[0] != "." and entry.name not in NOT_HANDED_IN]
         except OSError:
             continue
-        if parent != folder and is_environment(parent.name, names):
+        if parent is not folder and is_environment(parent.name, [entry.name for entry in found]):
             continue
         # Code goes first, in case the limit falls inside this folder.
-        for name in sorted(names, key=lambda name: (not name.endswith((".py", ".ipynb")), name)):
+        for entry in sorted(found, key=lambda entry: (not entry.name.endswith((".py", ".ipynb")), entry.name)):
             entry_count += 1
             if entry_count > ENTRIES_MAX:
                 yield parent
                 return
-            path = parent / name
-            if name.endswith(".pyc"):
+            if entry.name.endswith(".pyc"):
                 continue
-            if os.path.isdir(path) and (links or not path.is_symlink()):
-                queue.append(path)
+            if os.path.isdir(entry) if links else entry.is_dir(follow_symlinks=False):
+                queue.append(parent / entry.name)
             # Some editors lock a file with a dangling symlink. Reading a named pipe would block forever.
-            elif os.path.islink(path) or os.path.isfile(path):
-                yield path
+            elif entry.is_symlink() or entry.is_file():
+                yield parent / entry.name
 
 
 def fingerprint(folder: Path) -> str:
@@ -252,18 +267,20 @@ def settle_names(folder: Path, expected: list[str]) -> None:
 
     If its only notebook has the wrong name, copy it. Otherwise, write a placeholder that lists what was submitted
     instead. Copies and placeholders are rewritten on each call, in case the submission has changed."""
-    known_copies = copies(folder)
     names = [f"{name}.ipynb" for name in expected]
-    unexpected = [path for path in notebooks(folder) if path.name not in names]
+    unexpected = notebooks(folder, without=names)
+    known_copies = copies(folder) if unexpected else {}
     misnamed = unexpected[0] if len(expected) == 1 and len(unexpected) == 1 else None
     for path in (folder / name for name in names):
         if path.is_dir():
             path.rename(path.with_suffix(".folder"))
         if path.exists() and not is_gap(path):
+            if not unexpected:
+                continue
             checksum = file_digest(path)
             # Earlier releases didn't list their copies, so compare the contents too.
             is_copy = known_copies.get(path.name) == checksum or (misnamed and file_digest(misnamed) == checksum)
-            if not is_copy or not unexpected:
+            if not is_copy:
                 continue
         if misnamed:
             atomic_write(path, misnamed.read_bytes())
@@ -283,7 +300,7 @@ def copies(folder: Path) -> dict[str, str]:
 def _read_json_object(path: Path) -> dict[str, Any]:
     """Return the object in a JSON file, or {} if the file is missing or invalid."""
     try:
-        content = json.loads(path.read_text(encoding="utf-8"))
+        content = json.loads(path.read_bytes().decode())
     except OSError, ValueError:
         return {}
     return content if isinstance(content, dict) else {}
@@ -299,6 +316,6 @@ def is_gap(path: Path) -> bool:
     if path.stat().st_size > 10_000:  # don't parse a real notebook
         return False
     try:
-        return sanitize.MISSING in _read_json_object(path)
-    except RecursionError:
+        return sanitize.MISSING.encode() in path.read_bytes() and sanitize.MISSING in _read_json_object(path)
+    except OSError, RecursionError:
         return False

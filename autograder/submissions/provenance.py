@@ -28,7 +28,8 @@ class Origin(NamedTuple):
 
 def read(folder: Path) -> Origin | None:
     """Return the origin of a team copy, or None if the folder is missing or is the student's own work."""
-    if os.path.exists(folder / submission_files.SECRET):  # it was collected from the exchange
+    # Work with a secret was collected from the exchange.
+    if not os.path.exists(f"{folder}/{FILE}") or os.path.exists(folder / submission_files.SECRET):
         return None
     try:
         saved = json.loads((folder / FILE).read_bytes())

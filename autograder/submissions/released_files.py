@@ -8,11 +8,10 @@
 4. Released files don't count toward a submission's limits.
 """
 
-import json
 import re
 import unicodedata
 from collections import ChainMap
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path, PurePosixPath
@@ -95,13 +94,13 @@ class ReleasedFiles:
         # Email and Git can change line endings.
         return all(data.replace(b"\r", b"") != original.replace(b"\r", b"") for original in originals)
 
-    def changed_since(self, record: Path, submitted: Path) -> set[str]:
+    def changed_since(self, record: Mapping[str, Any], submitted: Path) -> set[str]:
         """Return the released files that were added, corrected, or withdrawn since grading."""
         try:
-            submission = json.loads(record.read_bytes())["submission"]
+            submission = record["submission"]
             own_files = submission.get("files", {})
             graded_files = submission.get("sandbox_files", own_files)  # digests by name, from `verdicts.json`
-        except OSError, ValueError, KeyError, TypeError:
+        except KeyError, TypeError:
             return set()
         overriding = self.files().keys() - self.starters
         outdated = {name for name, digest in graded_files.items() if (name, digest) not in self._digests}

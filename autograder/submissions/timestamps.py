@@ -33,7 +33,7 @@ def settle_time(folder: Path) -> datetime.datetime | None:
         if not text:
             return None
         utc_time = time_in(text)
-        is_misread = parse_utc(text) != utc_time
+        is_misread = not IN_UTC.fullmatch(text) and parse_utc(text) != utc_time
     except ValueError, OverflowError:
         path.replace(unreadable(folder))
         return None

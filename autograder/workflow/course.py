@@ -70,7 +70,7 @@ class Course:
     def work(self) -> Path:
         return self.root / "work"
 
-    @property
+    @cached_property
     def grading(self) -> Path:
         return self.root / "grading"
 

@@ -10,7 +10,7 @@ import re
 from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any
 
-from nbgrader.api import Assignment, Gradebook, MissingEntry, SubmittedAssignment
+from nbgrader.api import Assignment, MissingEntry, SubmittedAssignment
 
 from autograder.grades import calendar, compute, status, submission_times, timezones
 from autograder.grades.extensions import Extensions
@@ -19,8 +19,8 @@ from autograder.grades.syllabus import FILE, Syllabus
 from autograder.grades.syllabus_dates import Applied, has_late_plugin
 from autograder.grades.syllabus_file import SyllabusError
 from autograder.grades.text import Row, aligned
-from autograder.nbgrader_ext.penalties import update_penalty
-from autograder.submissions import files, provenance, timestamps, versions
+from autograder.nbgrader_ext.penalties import update_penalties
+from autograder.submissions import files, provenance, versions
 from autograder.submissions.student_ids import Spellings
 from autograder.submissions.time_text import TimeError
 from autograder.workflow import enrolled, grading_state, regrouping
@@ -43,8 +43,7 @@ def apply_syllabus(course: Course, assignment: str) -> None:
         applied.copy_due(gradebook)
         if not applied.has_current_penalties and course.syllabus.due(assignment) in (None, record.duedate):
             with contextlib.suppress(SyllabusError):  # the conflict is in an assignment that shares the free late days
-                for submission in record.submissions:
-                    _update_penalties(course, gradebook, submission)
+                update_penalties(course.api, gradebook, assignment)
                 applied.mark_penalties_current()
 
 
@@ -62,59 +61,49 @@ def _checked_due_date(course: Course, assignment: str) -> datetime.datetime | No
 
 def bring_up_to_date(course: Course, assignment: str, students: Iterable[str]) -> None:
     """Update the timestamps and penalties of graded work."""
-    with contextlib.suppress(MissingEntry):
+    try:
         apply_syllabus(course, assignment)
-        _checked_due_date(course, assignment)  # raises if the dates conflict
+    except MissingEntry:
+        return
+    _checked_due_date(course, assignment)  # raises if the dates conflict
+    students = set(students)
     with course.api.gradebook as gradebook:
-        for student in students:
-            try:
-                submission = gradebook.find_submission(assignment, student)
-            except MissingEntry:
-                continue
-            _sync_timestamp(course, assignment, submission)
-            gradebook.db.commit()
-            _update_penalties(course, gradebook, submission)
+        submissions = [row for row in gradebook.find_assignment(assignment).submissions if row.student_id in students]
+        _sync_timestamps(course, assignment, submissions)
+        gradebook.db.commit()
+        update_penalties(course.api, gradebook, assignment, students)
 
 
 def recalculate(course: Course, assignment: str, students: Container[str] | None = None) -> None:
     """Update an assignment's penalties, or only those of `students`, including any that a manual score made stale."""
     apply_syllabus(course, assignment)
     with course.api.gradebook as gradebook:
-        for submission in gradebook.find_assignment(assignment).submissions:
-            if students is None or submission.student_id in students:
-                _update_penalties(course, gradebook, submission)
+        update_penalties(course.api, gradebook, assignment, students)
 
 
-def _update_penalties(course: Course, gradebook: Gradebook, submission: SubmittedAssignment) -> None:
-    assignment, student = submission.assignment.name, submission.student_id
-    for notebook in submission.notebooks:
-        is_affected = notebook.late_submission_penalty or submission.total_seconds_late
-        if is_affected:
-            update_penalty(course.api, gradebook, assignment, student, notebook)
-
-
-def _sync_timestamp(course: Course, assignment: str, submission: SubmittedAssignment) -> None:
-    """Copy a changed timestamp to work that's already graded, along with the secret that fetches its feedback."""
-    student = submission.student_id
-    submitted, graded = (course.grading / step / student / assignment for step in ("submitted", "autograded"))
-    submission_times.convert(course.root, [submitted])
-    timestamp = timestamps.settle_time(submitted)
-    if timestamp == submission.timestamp:
-        return
-    if grading_state.needs_grading(course, assignment, student) or not submitted.is_dir():
-        return
-    for name in (files.TIMESTAMP, files.SECRET):
-        if (submitted / name).is_file():
-            atomic_write(graded / name, (submitted / name).read_text(encoding="utf-8"))
-        else:
-            (graded / name).unlink(missing_ok=True)
-    submission.timestamp = timestamp
+def _sync_timestamps(course: Course, assignment: str, submissions: Sequence[SubmittedAssignment]) -> None:
+    """Copy changed timestamps to work that's already graded, along with the secrets that fetch its feedback."""
+    grading, changed = course.grading, {}
+    for submission in submissions:
+        submitted = grading.joinpath("submitted", submission.student_id, assignment)
+        timestamp = submission_times.settle(course.root, submitted, submission.timestamp)
+        if timestamp != submission.timestamp and submitted.is_dir():
+            changed[submission.student_id] = submission, timestamp
+    for student in changed.keys() - grading_state.ungraded(course, assignment, list(changed)):
+        submitted, graded = (grading / step / student / assignment for step in ("submitted", "autograded"))
+        for name in (files.TIMESTAMP, files.SECRET):
+            if (submitted / name).is_file():
+                atomic_write(graded / name, (submitted / name).read_text(encoding="utf-8"))
+            else:
+                (graded / name).unlink(missing_ok=True)
+        submission, timestamp = changed[student]
+        submission.timestamp = timestamp
 
 
 def _convert_times(course: Course, assignment: str) -> list[str]:
     """Rewrite hand-written timestamps in UTC, and return what staff should know about them and about `timezone`."""
     submitted = course.grading / "submitted"
-    folders = [submitted / student / assignment for student in files.students(submitted, assignment)]
+    folders = [submitted.joinpath(student, assignment) for student in files.students(submitted, assignment)]
     return [*timezones.warnings(course.syllabus._timezone_name), *submission_times.convert(course.root, folders)]
 
 
@@ -153,7 +142,7 @@ def extend(
 ) -> None:
     """Extend the deadline by `days` calendar days and then the elapsed time `extension`, even before any submission."""
     students = list(students)
-    known = {row["student_id"] for row in grading_state.rows(course)}
+    known = {row["student_id"] for row in grading_state.rows(course, among=students)}
     if unknown := sorted(set(students) - known):
         text = N_(
             "Unknown student {student}. Check the ID, or add the student with `nbgrader db student add {student}`."
@@ -174,7 +163,8 @@ def _store_extension(course: Course, assignment: str, students: Sequence[str], s
             gradebook.update_or_create_submission(assignment, student, extension=length or None)
 
 
-def lines(course: Course, assignment: str) -> Iterator[str]:
+def lines(course: Course, assignment: str, students: set[str] | None = None) -> Iterator[str]:
+    """Describe the due date, and then `students` or, by default, everyone who's late or has an extension."""
     if (due := _checked_due_date(course, assignment)) is None:
         yield _("{name} has no due date. Set one with --due.", name=assignment)
         return
@@ -188,11 +178,11 @@ def lines(course: Course, assignment: str) -> Iterator[str]:
         if has_late_plugin(course.config):
             yield _("The late policy in {file} overrides the one in nbgrader_config.py.", file=FILE)
     practice = [] if syllabus.uses(assignment) else [assignment]
-    folders = status.Folders(course.config)
+    folders = status.Folders(course.config, students)
     with grading_state._gradebook(course) as gradebook:
         grades = compute.class_grades(gradebook, folders, syllabus, [assignment], practice=practice).grades
     rows = [grade.notebook.row for grade in grades]
-    listed = [grade for grade in grades if grade.notebook.row["late"] or grade.notebook.row["extension"]]
+    listed = [grade for grade in grades if students or grade.notebook.row["late"] or grade.notebook.row["extension"]]
     if table := [_table_row(grade, syllabus) for grade in listed]:
         header = (_("Student"), _("Submission time"), _("Extension"), _("Due date"), _("Points"))
         yield aligned([header, *table], "<<<<<")  # five left-aligned columns
@@ -214,7 +204,7 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
     late = [row for row in rows if row["assignment"] == assignment and row["late"]]
     if not late:
         return
-    spellings = Spellings(row["student_id"] for row in rows)
+    spellings, syllabus = Spellings(row["student_id"] for row in rows), course.syllabus
     sent = versions.by_student(versions.received(course.config, assignment), spellings)
     text = N_(
         "{student}: a late submission replaced the on-time one from {when}, which is saved in {path}. To count "
@@ -228,7 +218,7 @@ def replaced_on_time(course: Course, assignment: str, rows: Sequence[Row]) -> It
         earlier += sent[student]
         if on_time := [version for version in earlier if version.time <= _deadline(row)]:
             last = max(on_time)
-            yield _(text, student=student, when=course.syllabus.local(last.time), path=course.shown(last.path))
+            yield _(text, student=student, when=syllabus.local(last.time), path=course.shown(last.path))
 
 
 def submission_warning(course: Course, assignment: str, student: str | None) -> str | None:

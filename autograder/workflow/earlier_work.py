@@ -128,6 +128,7 @@ class _Finder:
         self._team_of = {member: team for team in teams for member in team.members}
         spellings = Spellings([*students, *self._team_of])
         self._sent = status._sent_with_teams(status.Folders(course.config), assignment, spellings, only=None)
+        self._with_replaced_work = set(map(key, files.students(course.grading / "replaced", f"{assignment}-*")))
         self._fingerprints: dict[Path, str | None] = {}
         known = (one for history in before.histories.values() for one in history.submissions)
         self._has_answers = {one.fingerprint: one.has_answers for one in known if one.has_answers is not None}
@@ -138,6 +139,8 @@ class _Finder:
     def versions_of(self, student: str) -> list[_Kept]:
         """Return the versions in order, ending with the one in `grading/submitted/`, or none if that's unreadable."""
         current = self._folder(student)
+        if only := self._only_version(student, current):
+            return [only]
         if self._fingerprint(current) is None:
             return []
         kept: list[_Kept] = []
@@ -152,6 +155,15 @@ class _Finder:
             for version in kept if self._course.syllabus._free_days else [latest]:
                 self.examine(version)
         return kept
+
+    def _only_version(self, student: str, folder: Path) -> _Kept | None:
+        """Most students submit once. With nothing to compare their work with, it needs no fingerprint."""
+        if student in self._team_of or key(student) in self._with_replaced_work:
+            return None
+        time = swapping.time_of(folder)
+        if [version.time for version in self._sent.get(student, ())] not in ([], [time]):
+            return None
+        return _Kept(folder, student, time or datetime.datetime.min, time, fingerprint="")
 
     def examine(self, version: _Kept) -> None:
         """Find out whether a version has answers."""
@@ -171,7 +183,7 @@ class _Finder:
         return not graded or swapping.state_of(self._folder(student)) not in graded
 
     def _folder(self, student: str) -> Path:
-        return self._course.grading / "submitted" / student / self._assignment
+        return self._course.grading.joinpath("submitted", student, self._assignment)
 
     def _fingerprint(self, folder: Path) -> str | None:
         if folder not in self._fingerprints:

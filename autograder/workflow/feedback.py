@@ -5,16 +5,19 @@
    (`grades/released.py`). A private exchange delivers only to its owner, so nothing is held back there.
 3. A page is outdated if the grade's fingerprint has changed since. `refresh` replaces it, unless it's waiting for a
    release: grading one student's work mustn't change the page of another, whose marks are being revised.
+4. A page that we didn't deliver, such as one from Formgrader, has no stored fingerprint. If the exchange can't carry
+   it anyway, it's kept while its own stamp matches the grade.
 """
 
+import math
 from collections import defaultdict
 from collections.abc import Callable, Iterable
+from functools import partial
 from pathlib import Path
 
 from autograder.context import override
-from autograder.grades import counting, released, status, waiting
-from autograder.grades.record import ClassGrades, Grade
-from autograder.submissions import files
+from autograder.grades import counting, enrollment, released, score_summary
+from autograder.grades.record import ClassGrades
 from autograder.submissions.student_ids import key
 from autograder.workflow import grades, grading_state, team_feedback
 from autograder.workflow.course import Course, run_step
@@ -29,6 +32,9 @@ JOIN {table} ON {table}.notebook_id = submitted_notebook.id
 JOIN base_cell ON base_cell.id = {table}.cell_id
 WHERE assignment.name = :assignment AND COALESCE({columns}, NULL) IS NOT NULL
 """
+type _Source = tuple[str, str, Callable[..., str]]  # a table, its columns, and what makes a mark of them
+_SCORES: _Source = "grade", "manual_score, extra_credit", released.score_mark
+_COMMENTS: _Source = "comment", "manual_comment", released.comment_mark
 
 
 def deliver(course: Course, assignment: str, student: str, release: bool = False) -> list[Path]:
@@ -52,7 +58,7 @@ def deliver(course: Course, assignment: str, student: str, release: bool = False
     run_step(course, course.api.exchange.ReleaseFeedback, assignment, student, is_rendered=True)
     team_feedback.deliver(course, assignment, student)
     passed_over = counting.passed_over(grading, assignment, student)
-    released.write_page(grading, assignment, student, released.Page(marks, _fingerprint(grade, passed_over)))
+    released.write_page(grading, assignment, student, released.Page(marks, released.fingerprint(grade, passed_over)))
     return sorted((grading / "feedback" / student / assignment).glob("*.html"))
 
 
@@ -61,17 +67,18 @@ def refresh(course: Course, assignment: str, students: Iterable[str]) -> list[li
     return [deliver(course, assignment, student) for student in due(course, assignment, students)]
 
 
-def due(course: Course, assignment: str, students: Iterable[str]) -> list[str]:
+def due(course: Course, assignment: str, students: Iterable[str], record: ClassGrades | None = None) -> list[str]:
     """Return those of `students` whose graded work has no page, or an outdated one that needs no release."""
     graded = set(grading_state.graded_students(course, assignment))
     students = [student for student in students if student in graded]
     if not students:
         return []
-    outdated = _outdated(course, assignment, grades.read(course, assignment))
+    outdated = _outdated(course, assignment, record or grades.read(course, assignment, students=students), students)
     if course.role == "staff":
         held = _with_new_marks(course, assignment) | _with_new_entries(course)[assignment]
         outdated = {student for student in outdated if key(student) not in held}
-    return [student for student in students if student in outdated or _lacks_page(course, assignment, student)]
+    expected = course.expected(assignment)
+    return [name for name in students if name in outdated or _lacks_page(course, assignment, name, expected)]
 
 
 def has_new_marks(course: Course, assignment: str) -> bool:
@@ -85,22 +92,32 @@ def reminders(course: Course, record: ClassGrades) -> list[str]:
         return []
     entered = _with_new_entries(course)
     names = dict.fromkeys(grade.assignment for grade in record.grades)
-    behind = [name for name in names if entered[name] or _outdated(course, name, record)]
+    graded = partial(grading_state.graded_students, course)
+    behind = [name for name in names if entered[name] or _outdated(course, name, record, graded(name))]
     text = N_("Students can't see the latest changes to {name} yet. To release them, run `faultlab feedback {name}`.")
     return [_(text, name=name) for name in behind]
 
 
-def _outdated(course: Course, assignment: str, record: ClassGrades) -> set[str]:
-    if not (students := grading_state.graded_students(course, assignment)):
+def _outdated(course: Course, assignment: str, record: ClassGrades, students: list[str]) -> set[str]:
+    if not students:
         return set()
-    marks = _marks(course, assignment)
+    grading, marks = course.grading, _marks(course, assignment)
     grade_of = record.of(assignment) if course.syllabus.uses(assignment) else {}
+    comments = _marks(course, assignment, sources=[_COMMENTS])
+    expected = [path.stem for path in course.originals(assignment)]
+    is_team_work = enrollment.is_team_work(grading, assignment)
 
-    def current_page(student: str) -> released.Page:
-        passed_over = counting.passed_over(course.grading, assignment, student)
-        return released.Page(marks[student], _fingerprint(grade_of.get(student), passed_over))
+    def is_current(student: str) -> bool:
+        grade, passed_over = grade_of.get(student), counting.passed_over(grading, assignment, student)
+        if delivered := released.find_page(grading, assignment, student):
+            return delivered == released.Page(marks[student], released.fingerprint(grade, passed_over))
+        if is_team_work or grading_state.came_by_exchange(course, assignment, student):  # it has yet to be delivered
+            return False
+        pages = [grading.joinpath("feedback", student, assignment, f"{name}.html") for name in expected]
+        stamps = {score_summary.meta(page, "faultlab-stamp") for page in pages}
+        return stamps == {released.stamp(grade, passed_over, comments[student])}
 
-    return {name for name in students if released.read_page(course.grading, assignment, name) != current_page(name)}
+    return {student for student in students if not is_current(student)}
 
 
 def _with_new_marks(course: Course, assignment: str) -> set[str]:
@@ -117,41 +134,29 @@ def _with_new_entries(course: Course) -> defaultdict[str, set[str]]:
     return students
 
 
-def _lacks_page(course: Course, assignment: str, student: str) -> bool:
-    for name in course.expected(assignment):
-        page = course.grading / "feedback" / student / assignment / f"{name}.html"
-        notebook = course.grading / "autograded" / student / assignment / f"{name}.ipynb"
-        if notebook.is_file() and not (page.is_file() and page.stat().st_mtime >= notebook.stat().st_mtime):
+def _lacks_page(course: Course, assignment: str, student: str, expected: list[str]) -> bool:
+    for name in expected:
+        page = course.grading.joinpath("feedback", student, assignment, f"{name}.html")
+        notebook = course.grading.joinpath("autograded", student, assignment, f"{name}.ipynb")
+        if _modified_s(page) < _modified_s(notebook):
             return True
     return False
 
 
-def _fingerprint(grade: Grade | None, passed_over: str | None) -> str:
-    """Digest what a page says about a grade. Work for an assignment that the course doesn't use has none."""
-    if grade is None:
-        return "none"
-    work = grade.notebook
-    times = [work.row[name] for name in ("timestamp", "duedate", "extension")]
-    scores = [] if work.score is None else [work.score, *sorted(part.score for part in work.parts)]
-    numbers = [*work.late, work.penalty, *scores]
-    doubt = grade.waiting.cause.status if grade.waiting else None
-    if doubt in (*status.STATUSES, waiting.FREE_DAYS.status):  # these can depend on work that a page doesn't know about
-        doubt = None
-    facts = [grade.student, grade.entry and grade.entry.new, doubt, *times, *(f"{number:.4f}" for number in numbers)]
-    if passed_over:  # the page says why this later submission doesn't count
-        facts.append(passed_over)
-    return files.digest(repr(facts).encode())[:16]
+def _modified_s(path: Path) -> float:
+    try:
+        return path.stat().st_mtime
+    except OSError:
+        return -math.inf
 
 
-def _marks(course: Course, assignment: str, student: str | None = None) -> defaultdict[str, released.Marks]:
+def _marks(
+    course: Course, assignment: str, student: str | None = None, sources: Iterable[_Source] = (_SCORES, _COMMENTS)
+) -> defaultdict[str, released.Marks]:
     """Return the marks in the gradebook by student. nbgrader's models would take minutes to read a large class."""
     import sqlalchemy
 
     query = f"{MARKS} AND submitted_assignment.student_id = :student" if student else MARKS
-    sources: list[tuple[str, str, Callable[..., str]]] = [
-        ("grade", "manual_score, extra_credit", released.score_mark),
-        ("comment", "manual_comment", released.comment_mark),
-    ]
     marks: defaultdict[str, released.Marks] = defaultdict(frozenset)
     engine = sqlalchemy.create_engine(str(course.config.CourseDirectory.db_url), poolclass=sqlalchemy.NullPool)
     with engine.connect() as connection:

@@ -1,6 +1,7 @@
 """Where the staff's commands get the grade record (`grades/record.py`)."""
 
 import datetime
+from collections.abc import Container, Iterable
 from dataclasses import replace
 
 from autograder.grades import archive_migration, archived, compute, status, syllabus_dates
@@ -11,19 +12,34 @@ from autograder.workflow.course import Course
 _FROM_SYLLABUS = ("duedate", "extension", "late_submission_penalty")
 
 
-def read(course: Course, assignment: str | None = None, with_practice: bool = False) -> ClassGrades:
+def read(
+    course: Course,
+    assignment: str | None = None,
+    with_practice: bool = False,
+    students: Iterable[str] | None = None,
+    verified: Container[tuple[str, str]] = (),
+) -> ClassGrades:
     """Return the grades for one assignment or, by default, for all of them. Only the latter has meaningful totals.
 
-    `with_practice` includes work for the optional exercises that the course doesn't use."""
+    `with_practice` includes work for the optional exercises that the course doesn't use. For the other
+    arguments, see `status.Folders`."""
     syllabus = course.syllabus
     practice = [name for name in course.assignments() if not syllabus.uses(name)] if with_practice else []
     selected = [assignment] if assignment else []
-    folders = status.Folders(course.config)
+    folders = status.Folders(course.config, students, verified)
     with grading_state._gradebook(course) as gradebook:
         if course.root.parent.match("grading/terms") and not (course.grading / archived.FILE).exists():
             record = compute.class_grades(gradebook, folders, syllabus)
             archived.write(course.grading, archive_migration.totals(record))
         return compute.class_grades(gradebook, folders, syllabus, selected, practice=practice)
+
+
+def with_related(course: Course, assignment: str, verified: Iterable[str] = ()) -> ClassGrades:
+    """Return an assignment's grades, along with those of any others that it shares free late days with.
+
+    `verified` names students that `grading_state.current_records` has just found, so their files aren't read again."""
+    pairs = {(assignment, student) for student in verified}
+    return read(course, None if course.syllabus._free_days else assignment, verified=pairs)
 
 
 def for_export(course: Course, assignment: str | None = None, with_zeros: bool = False) -> ClassGrades:
@@ -55,4 +71,4 @@ def _with_current_penalties(course: Course, assignment: str | None) -> ClassGrad
 
     for name in sorted(stale):
         deadlines.recalculate(course, name)
-    return read(course, assignment)
+    return record if course.syllabus.late else read(course, assignment)  # only a plugin's penalties are read back

@@ -4,13 +4,14 @@ Learner and instructor steps both use it. Where it can, `rows` avoids nbgrader t
 """
 
 import contextlib
+import os
 import sqlite3
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 from autograder import errors
 from autograder.grades import enrollment, gradebook, status, submission_times
-from autograder.submissions import files, student_ids, timestamps
+from autograder.submissions import files, student_ids
 from autograder.workflow import enrolled
 from autograder.workflow.course import _INVALID_ID, NAME, Course, CourseError
 from faultlab.i18n import N_, _
@@ -45,14 +46,16 @@ def _require_enrolled(course: Course, student: str | None) -> None:
         raise CourseError(_(text, student=student))
 
 
-def rows(course: Course, only: tuple[str, str] | None = None) -> list[dict[str, Any]]:
+def rows(
+    course: Course, only: tuple[str, str] | None = None, among: Iterable[str] | None = None
+) -> list[dict[str, Any]]:
     """Return everyone's scores and statuses (see `status.rows`). Raises CourseError if the gradebook is unreadable.
 
-    `only` is an (assignment, student) pair to select. An enrolled student gets only their own rows."""
+    `only` selects an (assignment, student) pair, and `among` some students. An enrolled student gets their own rows."""
     if course.role == "student":
         return [row for row in enrolled.rows(course) if not only or row["assignment"] == only[0]]
     with _gradebook(course, only) as open_gradebook:
-        return list(status.rows(open_gradebook, status.Folders(course.config), only))
+        return list(status.rows(open_gradebook, status.Folders(course.config, among), only))
 
 
 @contextlib.contextmanager
@@ -83,30 +86,48 @@ def _gradebook(course: Course, only: tuple[str, str] | None = None) -> Iterator[
 def graded_students(course: Course, assignment: str) -> list[str]:
     """Return the students who have an autograded submission and haven't dropped the course."""
     dropped = enrollment.dropped(course.grading)
-    students = (folder.parent.name for folder in (course.grading / "autograded").glob(f"*/{assignment}"))
-    return sorted(student for student in students if student_ids.key(student) not in dropped)
+    students = files.students(course.grading / "autograded", assignment)
+    return [student for student in students if student_ids.key(student) not in dropped]
 
 
 def needs_grading(course: Course, assignment: str, student: str) -> bool:
-    """Return whether a submission has no complete grade or has changed since it was graded.
+    return bool(ungraded(course, assignment, [student]))
 
-    It also needs grading if the gradebook has different scores, for example after a restore from a backup. Along the
-    way, this normalizes the submission's `timestamp.txt`."""
+
+def ungraded(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
+    graded = {student for student, _record in current_records(course, assignment, students)}
+    return [student for student in students if student not in graded]
+
+
+def current_records(course: Course, assignment: str, students: Sequence[str]) -> Iterator[tuple[str, status.Record]]:
+    """Yield those of `students` who don't need grading, each with the grader's record.
+
+    A submission needs grading if it has no complete grade, has changed since, or has different scores in the gradebook,
+    for example after a restore from a backup. Along the way, this normalizes each `timestamp.txt`."""
     from autograder.nbgrader_ext.recording import is_recorded
 
-    graded, submitted = (course.grading / step / student / assignment for step in ("autograded", "submitted"))
+    if not students:
+        return
     expected = course.expected(assignment)
-    try:
-        submission_times.convert(course.root, [submitted])
-        timestamps.settle_time(submitted)
-        if not status.is_complete(graded, expected) or status.has_changed(submitted, graded, expected):
-            return True
-    except OSError:
-        return True
-    with course.api.gradebook as open_gradebook:
-        return not is_recorded(open_gradebook, graded)
+    with _gradebook(course) as tables:
+        for student in students:
+            graded = course.grading.joinpath("autograded", student, assignment)
+            submitted = course.grading.joinpath("submitted", student, assignment)
+            try:
+                stored = tables.find_submission(assignment, student).timestamp
+            except ValueError:  # includes nbgrader's MissingEntry
+                stored = None
+            record = status.record_in(graded)
+            try:
+                submission_times.settle(course.root, submitted, stored)
+                if not status.is_complete(graded, expected) or status.differs_from(record, submitted, expected):
+                    continue
+            except OSError:
+                continue
+            if is_recorded(tables, record):
+                yield student, record
 
 
 def came_by_exchange(course: Course, assignment: str, student: str) -> bool:
     """Return whether the student submitted this work through nbgrader, which can deliver feedback only if so."""
-    return (course.grading / "submitted" / student / assignment / files.SECRET).is_file()
+    return os.path.isfile(f"{course.grading}/submitted/{student}/{assignment}/{files.SECRET}")

@@ -38,16 +38,17 @@ def collect(course: Course, assignment: str) -> Collected:
     renamed = student_ids.rename_folders(submitted, assignment, known_students(course.api.coursedir))
     version_notes = {}
     if (course.exchange / "inbound").is_dir():
-        step = run_step(course, course.api.exchange.Collect, assignment, "*", update=True)
+        step = run_step(course, course.api.exchange.Collect, assignment, "*", update=True, chooses=False)
         version_notes = dict(getattr(step, "told", {}))
         renamed.notes += getattr(step, "notes", ())
     renamed.notes += teams.share(course, assignment, renamed.blocked)
     dropped = enrollment.dropped(course.grading)
     students = files.students(submitted, assignment)
     students = [name for name in students if name not in renamed.blocked and student_ids.key(name) not in dropped]
+    expected = course.expected(assignment) if students else []
     for student in students:
         with contextlib.suppress(OSError):
-            files.settle_names(submitted / student / assignment, course.expected(assignment))
+            files.settle_names(submitted.joinpath(student, assignment), expected)
     return Collected(students, version_notes, renamed)
 
 
@@ -137,7 +138,7 @@ def update_feedback(course: Course, assignment: str, students: list[str]) -> lis
     """Update late penalties without releasing any marks. Returns the new pages of each affected student."""
     from autograder.workflow import deadlines
 
-    up_to_date = [student for student in students if not grading_state.needs_grading(course, assignment, student)]
+    up_to_date = sorted(set(students).difference(grading_state.ungraded(course, assignment, students)))
     deadlines.bring_up_to_date(course, assignment, up_to_date)
     return feedback.refresh(course, assignment, up_to_date)
 

@@ -55,7 +55,7 @@ def settle(course: Course, assignment: str, moved_groups: Container[str] = ()) -
     team_of = {key(member): team for team in teams for member in team.members}
     regrouped = []
     for student in files.students(submitted, assignment):
-        if _take_back(course, submitted / student / assignment, team_of.get(key(student))):
+        if _take_back(course, submitted.joinpath(student, assignment), team_of.get(key(student))):
             regrouped.append(student)
     _restore_group_work(course, assignment, [team for team in teams if team.name in moved_groups])
     notes = []

@@ -162,26 +162,33 @@ def follow_ups(course: Course, assignment: str, changes: Sequence[Change]) -> It
     teams = [team for team in enrollment.teams(course.grading, assignment) if students.intersection(map(key, team))]
     if teammates := sorted(member for team in teams for member in team if key(member) not in students):
         yield _("This doesn't apply to their teammates: {names}.", names=", ".join(teammates))
-    feedback.refresh(course, assignment, [change.student for change in changes])
-    yield from late_days.settle(course)
+    changed = [change.student for change in changes]
+    feedback.refresh(course, assignment, changed)
+    yield from late_days.settle(course, changed or None)  # repeating a command finishes an interrupted one
 
 
-def after_grading(course: Course, assignment: str, students: Sequence[str]) -> list[str]:
-    """Publish entries that may now be deliverable, and return notes on grades that differ from how they look."""
+def after_grading(course: Course, assignment: str, students: Sequence[str], record: ClassGrades | None) -> list[str]:
+    """Publish entries that may now be deliverable, and return notes on grades that differ from how they look.
+
+    `record` is from `grades.with_related`, if `faultlab grade` has a current one."""
     publish(course)
     if course.role == "solo" and not any((course.grading / name).exists() for name in ("lms.json", score_log.ENTERED)):
         return late_days.settle(course)
-    record = grades.read(course, assignment)
+    # Grading has just replaced this assignment's outdated pages, except for those that a hub holds for a release.
+    refreshed = assignment if record and course.role == "solo" else None
+    record = record or grades.with_related(course, assignment)
+    unsettled = [grade for grade in record.grades if grade.assignment != refreshed]
+    own = record.of(assignment).values()
     just_graded = set(students)
     overridden = []
-    for grade in record.grades:
+    for grade in own:
         if grade.entry and grade.student in just_graded:
             overridden.append(f"{grade.student} ({entered.shown(grade.entry.new, grade.entry.points)})")
     message = N_("Entries from `faultlab score` count instead of these students' notebooks: {names}.")
     notes = [_(message, names=", ".join(overridden))] if overridden else []
     # The lines printed during grading already show the other reasons to wait.
-    doubtful = [grade for grade in record.grades if "doubt" in grade.row]
-    return [*notes, *waiting_lines(doubtful), *late_days.settle(course)]
+    doubtful = [grade for grade in own if "doubt" in grade.row]
+    return [*notes, *waiting_lines(doubtful), *late_days.settle_grades(course, unsettled)]
 
 
 def changed_answer_notes(course: Course, assignment: str, students: Sequence[str]) -> list[str]:

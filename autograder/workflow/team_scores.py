@@ -111,6 +111,8 @@ def _removals(submission: Any) -> Iterator[score_log.Change]:
 
 def restore(course: Course, assignment: str, students: Iterable[str]) -> list[str]:
     """Give newly graded work the manual scores that it already has. Returns the students whose grading changed."""
+    if not (course.grading / "teams" / assignment / "scores").is_dir():
+        return []
     pending = {student for student in students if _SavedGrading(course, assignment, student).is_pending}
     if not pending:
         return []

@@ -51,9 +51,9 @@ def share(course: Course, assignment: str, blocked: dict[str, str] | None = None
     work_notes = _share_work(course, assignment, {} if blocked is None else blocked)
     extension_notes = team_extensions.share(course, assignment)
     passed_over = earlier_work.choose(course, assignment)
-    for member in sorted(passed_over.keys() & set().union(*enrollment.teams(course.grading, assignment))):
-        if grading_state.needs_grading(course, assignment, member):  # a teammate may have manual scores for that work
-            team_scores.save(course, assignment, member, restore_later=True)
+    members = sorted(passed_over.keys() & set().union(*enrollment.teams(course.grading, assignment)))
+    for member in grading_state.ungraded(course, assignment, members):  # a teammate may have manual scores for it
+        team_scores.save(course, assignment, member, restore_later=True)
     notices.publish(course)
     # Where earlier work counts, saying that the latest was shared would only mislead.
     notes += [note for members, note in work_notes if passed_over.keys().isdisjoint(members)]

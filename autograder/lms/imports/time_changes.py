@@ -35,7 +35,7 @@ class TimeChanges:
     def __init__(self, course: Course, review: Review, regrouped: set[str], before: Schedule) -> None:
         self._regrouped = regrouped
         self._course, self._review = course, review
-        self._before = before
+        self._before, self._syllabus = before, course.syllabus
         self._after = copy.deepcopy(review.schedule)
         if regrouped:
             planned = team_extensions.deadlines_with(course, review.assignment, review.teams)
@@ -88,7 +88,7 @@ class TimeChanges:
 
     def _cost(self, student: str, text: str, schedule: Schedule) -> tuple[int, float]:
         """Return the late days and the penalty in percent. The days matter even at the cap, as free days cover some."""
-        time, policy, deadline = time_in(text), self._course.syllabus.late, schedule.deadline(student)
+        time, policy, deadline = time_in(text), self._syllabus.late, schedule.deadline(student)
         days = schedule.days_late(student, time)
         if not (days and policy and deadline):
             return days, 0
@@ -178,7 +178,7 @@ class TimeChanges:
     def _describe(self, student: str, text: str, schedule: Schedule) -> str:
         if not text:
             return _("unknown")
-        time, policy = time_in(text), self._course.syllabus.late
+        time, policy = time_in(text), self._syllabus.late
         late, deadline = schedule.lateness(student, time), schedule.deadline(student)
         if not deadline:
             return self._local(time)
@@ -188,7 +188,7 @@ class TimeChanges:
             return _("{time} ({late} late)", time=self._local(time), late=late)
         _days, percent = self._cost(student, text, schedule)
         message = N_("{time} ({late} late; penalty: {percent}%)")
-        if self._course.syllabus._free_days:  # how many apply depends on work that may not be graded yet
+        if self._syllabus._free_days:  # how many apply depends on work that may not be graded yet
             message = N_("{time} ({late} late; penalty before any free late days: {percent}%)")
         return _(message, time=self._local(time), late=late, percent=number(percent, 2))
 
@@ -216,4 +216,5 @@ class TimeChanges:
             return []
         notes = teams.share(course, assignment)
         deadlines.bring_up_to_date(course, assignment, grading_state.graded_students(course, assignment))
-        return [*notes, *late_days.settle(course)]
+        # This assignment's own pages wait for `faultlab grade`, as they do without free days.
+        return [*notes, *late_days.settle(course, without=assignment)]

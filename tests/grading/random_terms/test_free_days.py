@@ -88,9 +88,9 @@ def test_one_students_days_cost_no_work_for_the_rest_of_the_class(school, monkey
     scan.assert_not_called()
     with course.api.gradebook as gradebook:
         gradebook.add_submission(PAIR, "ann")
-    monkeypatch.setattr(deadlines, "_update_penalties", update)
+    monkeypatch.setattr(deadlines, "update_penalties", update)
     faultlab("score", SOLO, "--student", "cat", "7")
-    assert update.call_count == 1
+    assert [call.args[2:] for call in update.call_args_list] == [(PAIR, {"cat"})]
 
 
 def test_the_page_of_unreadable_work_shows_the_days_that_it_took(school):
