@@ -1,12 +1,12 @@
 """Judges test cells ahead of their turn, and then assembles the result that judging them in order would give.
 
 A check always runs after exactly the learner's cells that are above it. What's skipped is the other checks, and a
-built-in check's verdict depends on those only once its task has hung. `assemble` is the ordinary in-order
-pass: it reuses the results that it's given, and judges everything else itself.
+built-in check's verdict depends on those only after a hang. `assemble` is the ordinary in-order pass: it reuses the
+results that it's given, and judges everything else itself.
 """
 
-from collections.abc import Mapping
 from contextlib import ExitStack, suppress
+from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from autograder.judge import postgres, runner
@@ -15,6 +15,7 @@ from autograder.judge.private import Private
 from autograder.judge.runner import Cell, CellRun, Judgement
 from autograder.sandbox import fair_time
 from faultlab.checks.judging import GRADER_ERROR, Verdict
+from faultlab.checks.judging.reuse import is_repeatable
 from faultlab.checks.judging.subject import SubjectLost
 from faultlab.i18n import speaking
 from faultlab.sim.audit import HASH_SEEDS
@@ -28,18 +29,33 @@ class EarlyVerdict(NamedTuple):
     is_final: bool  # False if judging in order might give another verdict
 
 
-class _ReusingRunner(runner._CellRunner):
-    """Reuses known results, but charges the submission for their time. It adds the cells that it runs to `runs`."""
+@dataclass
+class Results:
+    """What's known about a job's cells. `verdicts` is keyed by position."""
 
-    def __init__(self, job: Job, runs: CellRuns, verdicts: Mapping[int, EarlyVerdict]) -> None:
+    runs: CellRuns = field(default_factory=dict)
+    verdicts: dict[int, EarlyVerdict] = field(default_factory=dict)
+
+    def __or__(self, other: Results) -> Results:
+        return Results(self.runs | other.runs, self.verdicts | other.verdicts)
+
+    def above(self, end: int) -> Results:
+        runs = {(position, source): run for (position, source), run in self.runs.items() if position < end}
+        return Results(runs, {position: early for position, early in self.verdicts.items() if position < end})
+
+
+class _ReusingRunner(runner._CellRunner):
+    """Reuses known results, but charges the submission for their time. It adds what it runs to `known`."""
+
+    def __init__(self, job: Job, known: Results) -> None:
         start = job.settings.starter(job.files)
         super().__init__(start, job.settings.limits, Judgement(), HASH_SEEDS)
         self.sandbox_name: str = start.box_name
-        self._runs, self._verdicts = runs, verdicts
+        self._job, self._known = job, known
 
     def execute(self, position: int, source: str) -> CellRun:
-        if (position, source) in self._runs:
-            run, seconds = self._runs[position, source]
+        if (position, source) in self._known.runs:
+            run, seconds = self._known.runs[position, source]
             # If a worker is needed later, it gets this cell from the replay log.
             if run.lost or self._worker is None:
                 self.deadline.spend(seconds)
@@ -48,18 +64,23 @@ class _ReusingRunner(runner._CellRunner):
         started_s = fair_time.now_s()
         run = super().execute(position, source)
         if self.left_s > 0:  # otherwise, the cell may have been cut short
-            self._runs[position, source] = (run, fair_time.now_s() - started_s)
+            self._known.runs[position, source] = (run, fair_time.now_s() - started_s)
         return run
 
-    def judge(self, cell: Cell, position: int, *, private: Private, hidden: bool, python: str) -> Verdict:
-        early = self._verdicts.get(position)
-        if early is None or self.has_hung(early.verdict) or early.seconds >= self.left_s:
-            return super().judge(cell, position, private=private, hidden=hidden, python=python)
-        self.deadline.spend(early.seconds)
-        return early.verdict
+    def judge_afresh(self, position: int, hidden: bool) -> EarlyVerdict:
+        job, started_s = self._job, fair_time.now_s()
+        private = Private(job.settings.seeds)
+        verdict = super().judge(job.cells[position], position, private=private, hidden=hidden, python=job.python)
+        is_final = verdict.status != GRADER_ERROR and not self.has_seen_hang and self.left_s > 0
+        return EarlyVerdict(verdict, fair_time.now_s() - started_s, is_final)
 
-    def has_hung(self, verdict: Verdict) -> bool:
-        return verdict.check.partition(".")[0] in self.hung_tasks
+    def judge(self, cell: Cell, position: int, *, private: Private, hidden: bool, python: str) -> Verdict:
+        early = self._known.verdicts.get(position)
+        if early is None or self.has_seen_hang or early.seconds >= self.left_s:
+            early = self._known.verdicts[position] = self.judge_afresh(position, hidden)
+        else:
+            self.deadline.spend(early.seconds)
+        return early.verdict
 
 
 class EarlyJudge:
@@ -67,20 +88,15 @@ class EarlyJudge:
 
     def __init__(self, job: Job) -> None:
         self._job = job
-        self._runs: CellRuns = {}
-        self._runner = _ReusingRunner(job, self._runs, {})
+        self._known = Results()
+        self._runner = _ReusingRunner(job, self._known)
         self._context = ExitStack()
         for context in (speaking(job.language), fewer_collections(), postgres.for_submission()):
             self._context.enter_context(context)
 
-    def judge(self, position: int) -> EarlyVerdict:
-        job = self._job
+    def judge(self, position: int, hidden: bool = True) -> EarlyVerdict:
         self._move_to(position)
-        started_s = fair_time.now_s()
-        private = Private(job.settings.seeds)
-        verdict = self._runner.judge(job.cells[position], position, private=private, hidden=True, python=job.python)
-        is_final = verdict.status != GRADER_ERROR and not self._runner.has_hung(verdict) and self._runner.left_s > 0
-        return EarlyVerdict(verdict, fair_time.now_s() - started_s, is_final)
+        return self._runner.judge_afresh(position, hidden)
 
     def cell_runs(self) -> CellRuns:
         """Return the cells' results. A judge at the last test runs the rest, so that `assemble` needs no sandbox."""
@@ -88,7 +104,7 @@ class EarlyJudge:
         last_test = max(position for position, cell in enumerate(cells) if cell.grade_id is not None)
         if not self._unrun_cells(last_test):
             self._move_to(len(cells))
-        return self._runs
+        return self._known.runs
 
     def close(self) -> None:
         with self._context:
@@ -98,7 +114,7 @@ class EarlyJudge:
         if max(self._runner.sources, default=-1) > position:
             self.cell_runs()  # no other judge may get this far
             self._runner.drop()
-            self._runner = _ReusingRunner(self._job, self._runs, {})
+            self._runner = _ReusingRunner(self._job, self._known)
         for earlier in self._unrun_cells(position):
             with suppress(SubjectLost):  # the worker keeps crashing, which the check will report
                 self._runner.run(earlier, self._job.cells[earlier].source)
@@ -108,10 +124,19 @@ class EarlyJudge:
         return [position for position, cell in cells if cell.grade_id is None and position not in self._runner.sources]
 
 
-def assemble(job: Job, runs: CellRuns, verdicts: Mapping[int, EarlyVerdict]) -> Judged:
-    """Do what `job.run()` does, without repeating these cells, or the tests at these positions."""
-    reusing = _ReusingRunner(job, runs, verdicts)
+def assemble(job: Job, known: Results) -> tuple[Judged, Results]:
+    """Do what `job.run()` does, without repeating what's `known`. Also return the results that will stay valid."""
+    reusing = _ReusingRunner(job, known)
     with speaking(job.language), fewer_collections():
         private = Private(job.settings.seeds)
         judgement = runner._judge_in_order(job.cells, reusing, private=private, hidden=True, python=job.python)
-    return Judged(judgement, reusing.sandbox_name, versions())
+
+    def is_lasting(position: int, cell: Cell) -> bool:
+        if cell.grade_id is None:
+            run, _seconds = known.runs.get((position, cell.source), (None, 0))
+            return run is not None and not (run.lost or run.stopped)
+        early = known.verdicts.get(position)
+        return early is not None and early.is_final and is_repeatable(early.verdict)
+
+    end = next((position for position, cell in enumerate(job.cells) if not is_lasting(position, cell)), len(job.cells))
+    return Judged(judgement, reusing.sandbox_name, versions()), known.above(end)

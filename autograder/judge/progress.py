@@ -7,7 +7,7 @@ from contextvars import ContextVar
 from autograder.context import override
 from faultlab.checks.judging import Verdict
 
-Listener = Callable[[str, Verdict], None]
+Listener = Callable[[str, Verdict, bool], None]  # takes the arguments of `report`
 # A `Job` is plain data that may travel to another machine, so it can't carry a callback.
 _listener: ContextVar[Listener | None] = ContextVar("verdict listener", default=None)
 
@@ -17,6 +17,6 @@ def reporting(listener: Listener) -> AbstractContextManager[None]:
     return override(_listener, listener)
 
 
-def report(grade_id: str, verdict: Verdict) -> None:
+def report(grade_id: str, verdict: Verdict, examples_only: bool = False) -> None:
     if listener := _listener.get():
-        listener(grade_id, verdict)
+        listener(grade_id, verdict, examples_only)

@@ -37,7 +37,6 @@ from faultlab.authoring import plain_tests
 from faultlab.checks import judging
 from faultlab.checks.judging import GRADER_ERROR, RIGHT, WRONG, Verdict
 from faultlab.checks.judging.caps import with_caps
-from faultlab.checks.judging.protocols.evidence import _PURE_RESULTS
 from faultlab.checks.judging.results.card import NOT_HERE
 from faultlab.checks.judging.results.hangs import with_place
 from faultlab.checks.judging.results.story import Event, Story
@@ -222,7 +221,6 @@ class _CellRunner:
         self.sources: dict[int, str] = {}  # by position, for messages about failed cells
         self.memo: dict[Any, Any] = {}  # see `Subject.memo`
         self.tally: Counter[str] = Counter()  # see `Subject._tally`
-        self.hung_tasks: set[str] = set()  # tasks in which a check lost its worker, or the worker stopped a hang
         self.has_seen_hang = False  # whether any cell or check has timed out, been stopped, or lost its worker
         self.unavailable: dict[str, str] = {}  # why a task can't run here, so that we try to install a server only once
         self._start_worker = start
@@ -248,7 +246,7 @@ class _CellRunner:
     def run(self, position: int, source: str) -> list[dict[str, Any]]:
         """Run a learner's cell and return its outputs. Raises SubjectLost after `restarts_max` restarts."""
         self.sources[position] = source
-        self._expire_memo()
+        self.memo.clear()  # the code that it describes is about to change
         if self.left_s <= 0:
             self.has_seen_hang = True
             self.judgement.skipped[position] = _("the submission ran out of time")
@@ -258,11 +256,6 @@ class _CellRunner:
         if run.error and not run.stopped_line:
             self.judgement.errors[position] = run.error
         return run.outputs + salvaged
-
-    def _expire_memo(self) -> None:
-        """Forget the results that depend on the learner's code, which the next cell may change."""
-        for key in self.memo.keys() - {_PURE_RESULTS}:
-            del self.memo[key]
 
     def _salvage(self, position: int, source: str, first_run: CellRun) -> list[dict[str, Any]]:
         """Run an unfinished cell's other statements one by one, to keep the definitions around the one that hangs."""
@@ -287,7 +280,7 @@ class _CellRunner:
         """Run a statement of a plain test. Returns its exception and why it didn't finish, each "" if none."""
         # Messages about failed cells quote `sources`, and this statement may be hidden.
         self.sources[position] = ""
-        self._expire_memo()
+        self.memo.clear()
         if self.left_s <= 0:
             self.has_seen_hang = True
             return "", _("the submission ran out of time")
@@ -542,9 +535,7 @@ def _judge_check(
         verdict = replace(grader_error(check.name, f"{type(error).__name__}: {error}", check.title), lost=True)
     if verdict.status == NOT_HERE and task in postgres.TOPICS:
         runner.unavailable[task] = verdict.message
-    if verdict.lost or any(each.has_hung for each in subjects):
-        runner.hung_tasks.add(task)
-    runner.has_seen_hang |= task in runner.hung_tasks or verdict.cause == TOO_SLOW
+    runner.has_seen_hang |= verdict.lost or verdict.cause == TOO_SLOW or any(each.has_hung for each in subjects)
     # A call that's still running could answer during the next check, or hold a lock that it needs.
     if verdict.lost and (subject.is_busy or not subject.has_stopped_call):
         runner.drop()

@@ -77,6 +77,7 @@ LABELS = {
     "starting": N_("Starting the grader…"),
     "waiting": N_("Waiting for the gradebook, which is in use…"),
     "checking": N_("Running the checks…"),
+    "examplesPass": N_("The examples pass. Running the hidden cases…"),
     "recording": N_("Saving your grade…"),
     "submitting": N_("Submitting…"),
     "cancel": N_("Cancel"),

@@ -1,4 +1,4 @@
-"""Judges one notebook on every usable core, starting with the learner's current step.
+"""Judges what has changed in a notebook on every usable core, starting with the learner's current step.
 
 This process is one of the judges. If any judge fails, the final in-order pass (`judge/ahead.py`) does its work.
 """
@@ -14,19 +14,18 @@ from autograder.judge import ahead, progress
 from autograder.judge.cores import usable_cores
 from autograder.judge.job import Job, Judged, Settings
 from autograder.judge.runner import Cell
-from autograder.lab import preview
+from autograder.lab.history import History
 from autograder.lab.remote_judge import RemoteJudge, start_spares
-from autograder.lab.scheduler import LOCAL, Item, Scheduler, items_of
+from autograder.lab.scheduler import LOCAL, Scheduler, items_of
 from faultlab.checks.judging import custom
 
 JUDGES_MAX = 8  # an exercise has only about this many slow parts, so more judges would just take memory
-HEAD_START_S = 1.0
 
 
 class JudgePool:
     def __init__(self) -> None:
         self._remotes: list[RemoteJudge] = []
-        self._durations: preview.Durations = {}  # from the previous job
+        self._history = History()
         self._expected: tuple[Settings, dict[str, bytes]] | None = None  # the next job's likely settings and files
 
     def warm_up(self, settings: Settings, test_sources: Sequence[str]) -> None:
@@ -45,19 +44,18 @@ class JudgePool:
         items = items_of(job.cells, job.settings)
         if not items:
             return job.run()
-        step = [item for item in items if item.grade_id in first]
-        shortcut = preview.preview_of(job, step, items, self._durations)
+        known = self._history.still_valid_for(job)
+        scheduler = Scheduler([item for item in items if item.position not in known.verdicts], first)
         with closing(ahead.EarlyJudge(job)) as local:
             self._start_judges(len(items))
-            scheduler = self._schedule(job, items, () if shortcut else first)
             for number, remote in enumerate(self._remotes, LOCAL + 1):
                 _in_background(_work_remotely, scheduler, number, remote, job)
-            if shortcut:
-                _show_preview(scheduler, shortcut, step)
+            for item in items:
+                if item.position in known.verdicts:
+                    progress.report(item.grade_id, known.verdicts[item.position].verdict)
             _work(scheduler, LOCAL, local)
-        runs, verdicts = scheduler.results()
-        self._durations = preview.durations(job, runs, verdicts)
-        judged = ahead.assemble(job, runs, verdicts)
+        judged, lasting = ahead.assemble(job, scheduler.results() | known)
+        self._history.keep(job, lasting)
         judged.judgement.seconds = time.monotonic() - started_s
         return judged
 
@@ -70,14 +68,6 @@ class JudgePool:
         """Stop the other judges and their sandboxes, even in the middle of a job."""
         while self._remotes:
             self._remotes.pop().process.stop(grace_s=END_S)
-
-    def _schedule(self, job: Job, items: Sequence[Item], first: Collection[str]) -> Scheduler:
-        if len(self._remotes) != 1:
-            return Scheduler(items, first)
-        # With two cores, the second judge competes with the step and the browser, and repeating a demo delays a test.
-        scheduler = Scheduler(items, first, HEAD_START_S)
-        scheduler.reserve_tail([self._durations.get(cell.source, 0.0) for cell in job.cells])
-        return scheduler
 
     def _start_judges(self, tests: int) -> None:
         for crashed in [remote for remote in self._remotes if remote.process.poll() is not None]:
@@ -96,15 +86,6 @@ def _in_background(function: Callable[..., None], *args: object) -> None:
     threading.Thread(target=contextvars.copy_context().run, args=(function, *args), daemon=True).start()
 
 
-def _show_preview(scheduler: Scheduler, job: Job, step: Sequence[Item]) -> None:
-    with suppress(Exception), closing(ahead.EarlyJudge(job)) as judge:
-        for item in step:
-            early = judge.judge(item.position)
-            if not early.is_final:  # so that no judge waits for the same hang before the in-order pass does
-                scheduler.record(item, early)
-            progress.report(item.grade_id, early.verdict)
-
-
 def _work_remotely(scheduler: Scheduler, number: int, remote: RemoteJudge, job: Job) -> None:
     with remote.lock, suppress(ConnectionError), closing(remote.open(job)):
         _work(scheduler, number, remote)
@@ -114,8 +95,8 @@ def _work(scheduler: Scheduler, number: int, judge: ahead.EarlyJudge | RemoteJud
     runs: ahead.CellRuns = {}
     with suppress(Exception):  # if the error happens again in the in-order pass, that pass reports it
         while item := scheduler.take(number):
-            early = judge.judge(item.position)
+            early = judge.judge(item.position, hidden=not item.examples_only)
             scheduler.record(item, early)
-            progress.report(item.grade_id, early.verdict)
+            progress.report(item.grade_id, early.verdict, item.examples_only)
         runs = judge.cell_runs()
     scheduler.leave(number, runs)

@@ -62,8 +62,8 @@ class RemoteJudge:
         self.process.call(job)
         return self
 
-    def judge(self, position: int) -> EarlyVerdict:
-        return cast(EarlyVerdict, self.process.call(position))
+    def judge(self, position: int, hidden: bool) -> EarlyVerdict:
+        return cast(EarlyVerdict, self.process.call((position, hidden)))
 
     def cell_runs(self) -> CellRuns:
         return cast(CellRuns, self.process.call("cell_runs"))
@@ -94,4 +94,4 @@ def _serve_job(parent: Parent, job: Job) -> None:
     with closing(EarlyJudge(job)) as judge:
         parent.respond(None)
         while (request := parent.receive()) != "close":
-            parent.respond(judge.cell_runs() if request == "cell_runs" else judge.judge(request))
+            parent.respond(judge.cell_runs() if request == "cell_runs" else judge.judge(*request))

@@ -4,7 +4,7 @@ nbgrader's steps change the working directory and the logging, so they can't run
 with these events:
 
     {"phase": "waiting" | "checking" | "recording"}
-    {"check": grade ID, "result": {...}}, in any order, and again if a check is judged again
+    {"check": grade ID, "result": {...}, "examplesOnly": bool}, in any order, and again if a check is judged again
     {"stress": a `StressReport`}
     {"end": "done", "warnings": [...]} or {"end": "failed", "message": ...}
 """
@@ -53,10 +53,11 @@ def grade(
 
     reported: dict[str, Verdict] = {}
 
-    def report(grade_id: str, verdict: Verdict) -> None:
+    def report(grade_id: str, verdict: Verdict, examples_only: bool) -> None:
         if reported.get(grade_id) is not verdict:  # the in-order pass repeats the verdicts that it reuses
-            reported[grade_id] = verdict
-            channel.send(check=grade_id, result=sidebar.describe(verdict))
+            if not examples_only:
+                reported[grade_id] = verdict
+            channel.send(check=grade_id, result=sidebar.describe(verdict), examplesOnly=examples_only)
 
     with _grading_lock(course, channel):
         sources.register(course, name)

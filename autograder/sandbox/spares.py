@@ -15,6 +15,7 @@ class Spares:
             self.close()
         while len(self._workers) < count:
             worker = start(limits)
+            worker.send({"op": "preload"})
             worker._park()
             self._workers.append(worker)
 

@@ -10,6 +10,7 @@ beside a learner's code.
    grade, so plain Python runs without it, up to the first cell that needs it. Then {"ev": "starting"} and
    {"ev": "started"} say what time is not the cell's.
 3. {"op": "put", "name", "data"} appends data (base64) to a file in the folder in which the cells run.
+   {"op": "preload"} imports the simulator, which most exercises need, while a spare worker has nothing to do.
 4. A cell that hangs or uses more than its "cpu_s" is stopped (`faultlab.sim.limit`). The answer's "hang" says where,
    and "stopped_line" is the cell's own line, or 0 if the cell carried on, as it does after a node's handler hangs.
 5. Every other operation goes to the servant (`faultlab.checks.runtime.servant`), which calls the objects that the cells
@@ -384,6 +385,8 @@ def main() -> None:
             elif message["op"] == "put":
                 put(message["name"], message["data"])
                 cells.has_modules |= message["name"].endswith(".py")
+            elif message["op"] == "preload":
+                importlib.import_module("faultlab.sim")
             else:
                 servant.handle(message)
         except _BaseException as error:

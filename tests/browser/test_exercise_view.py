@@ -11,7 +11,9 @@ import pytest
 
 from faultlab.authoring.build import ROOT
 from faultlab.checks.exercises.disaster_recovery.safeguards.solutions import LEASE
-from faultlab.i18n import LANGUAGES
+from faultlab.checks.judging import Verdict, find
+from faultlab.checks.judging.results.sidebar import describe
+from faultlab.i18n import LANGUAGES, speaking
 from tests import axe
 from tests.answers import REPLAYED_BUGS, answers, code_of, tasks
 from tests.browser.conftest import dismiss_dialogs
@@ -508,6 +510,38 @@ def test_a_failure_shows_its_rule_and_failing_call_and_leads_to_its_function(pag
     exercise.button.click()
     exercise.results.locator(".fx-failure[open]", has_text="Rule 2").get_by_role("button", name="Go to my code").click()
     expect(page.locator(".cm-focused .cm-activeLine")).to_contain_text("def _should_open")
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_the_step_shows_each_verdict_as_it_arrives_but_examples_dont_finish_it(page, course, photograph, language):
+    events = []
+
+    def report(name, status, examples_only):
+        with speaking(language):
+            verdict = Verdict(f"breaker.{name}", status, float(status == "right"), title=find(f"breaker.{name}").title)
+            events.append({"check": f"breaker-{name}", "result": describe(verdict), "examplesOnly": examples_only})
+
+    def respond(route):
+        route.fulfill(
+            json={"job": "1", "running": True, "events": events[route.request.post_data_json.get("seen", 0) :]}
+        )
+
+    write_copy(course, RESILIENCE, language, breaker=code_of(f"{RESILIENCE}/breaker", "event_log"))
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "1.", 1)
+    page.route(re.compile("/faultlab/learner/(start|status)"), respond)
+    exercise.button.click()
+    signs = exercise.results.locator(".fx-early .fx-sign")
+    report("answers", "right", True)
+    report("threshold", "right", True)
+    expect(signs).to_have_text(["…", "…"])
+    report("answers", "right", False)
+    expect(signs).to_have_text(["✓", "…"])
+    photograph(page, f"first-verdicts-{language}")
+    report("window", "wrong", True)
+    expect(signs).to_have_text(["✗"])
+    events.append({"end": "canceled"})
+    expect(exercise.button).to_have_attribute("aria-disabled", "false")
 
 
 def test_a_returning_learner_is_told_to_wait_and_then_gets_their_step_without_idle_time(page, course, photograph):

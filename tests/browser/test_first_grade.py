@@ -22,7 +22,7 @@ TWO_STEPS = code_of(f"{NAME}/breaker", "unlimited_probes").replace("ticket != se
 # Keeps what the sidebar shows for the current step while the rest of its task is still being checked.
 WATCH_EARLY_RESULTS = """() => new MutationObserver((changes) => {
   const added = changes.flatMap(({ addedNodes }) => [...addedNodes]);
-  window.earlyResults ??= added.find((node) => node.matches?.(".fx-early"))?.textContent;
+  window.earlyResults += added.find((node) => node.matches?.(".fx-early"))?.textContent;
 }).observe(document.querySelector(".fx-tasks"), { subtree: true, childList: true })"""
 
 

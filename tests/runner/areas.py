@@ -95,6 +95,10 @@ AREAS = (
     Area(sources=(LAB,), tests=("tests/browser/test_chapter_view.py", "tests/browser/test_exercise_view.py")),
     Area(sources=(LAB, "autograder/lab"), tests=(FIRST_GRADE,)),
     Area(
+        sources=("autograder/lab", "autograder/judge", "autograder/sandbox", "course/faultlab/checks/judging"),
+        tests=("tests/grading/lab/test_pool.py::test_after_any_edit",),
+    ),
+    Area(
         sources=(f"{LAB}/saving", "autograder/lab/saving.py", "autograder/lab/save_history.py", "web/notebooks"),
         tests=("tests/browser/test_typing.py",),
     ),

@@ -112,7 +112,7 @@ def test_a_loop_in_a_supporting_file_is_named_in_russian(tests):
         verdict = cell_runner.judge(*tests("loop"), 1, private=Private(), hidden=True, python="")
     cell_runner.drop()
     assert verdict.message.endswith("в work (helpers.py), строка 8, никогда не завершится.")
-    assert cell_runner.has_seen_hang and cell_runner.hung_tasks == {"a"}
+    assert cell_runner.has_seen_hang
 
 
 def test_a_plain_test_that_hangs_fails_and_shows_only_the_learners_lines():

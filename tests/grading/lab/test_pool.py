@@ -1,7 +1,7 @@
-"""Judging out of order, on several cores, gives the verdicts that `faultlab grade` gives."""
+"""Judging out of order, on several cores, and with earlier results, gives the verdicts that `faultlab grade` gives."""
 
 import contextlib
-from concurrent.futures import ThreadPoolExecutor
+import random
 from dataclasses import replace
 
 import psutil
@@ -12,6 +12,8 @@ from autograder.judge import ahead, cores, progress
 from autograder.judge.job import Job, Settings
 from autograder.judge.runner import Cell, Limits
 from autograder.lab import pool, scheduler
+from faultlab.checks.judging import GRADER_ERROR, Verdict
+from tests.sampling import examples
 
 SETTINGS = Settings(Limits(answer_s=1), 512, "", False, "", {})
 SERVICES = ("redis", "s3", "smtp")
@@ -32,7 +34,7 @@ def job_with(change=""):
 
 def summary(judged):
     judgement = judged.judgement
-    verdicts = [(key, v.status, v.fraction, v.message, v.log, v.snippet) for key, v in judgement.verdicts.items()]
+    verdicts = [(key, verdict.to_json()) for key, verdict in judgement.verdicts.items()]
     return verdicts, judgement.outputs, judgement.errors, judgement.skipped
 
 
@@ -54,14 +56,107 @@ def ready_remote(judges, job):
 @pytest.mark.sandbox
 @pytest.mark.parametrize("change", ["", WRONG, HANGS, EXITS], ids=["correct", "wrong", "hangs", "exits"])
 def test_the_verdicts_match_those_of_judging_in_order(judges, change):
-    job, streamed = job_with(change), {}
+    job, events = job_with(change), []
     ready_remote(judges, job)
-    judges._durations = {}
-    with progress.reporting(streamed.__setitem__):
+    judges._history = pool.History()
+    with progress.reporting(lambda *event: events.append(event)):
         judged = judges.run(job, first=["smtp-after", "s3-after"])
     assert summary(judged) == summary(job.run())
+    streamed = {grade_id: verdict for grade_id, verdict, examples_only in events if not examples_only}
     assert streamed == judged.judgement.verdicts and all(streamed.values()) == (not change)
-    assert list(streamed).index("smtp-after") < list(streamed).index("redis-after")
+    assert [grade_id for grade_id, _verdict, examples_only in events if examples_only] == ["s3-after", "smtp-after"]
+    assert events[0][0] == "s3-after"
+
+
+def edited(job, rng):
+    """Make one random change: to a cell, to the list of cells, or to something else that a verdict depends on."""
+    (task,) = (task for task in loading.tasks_of("3.2-resilience") if task.name == "retry")
+    mutants = [mutant.code for mutant in loading.mutants(task) if mutant.meant.endswith("_errors")]
+    others = [
+        "# a note",
+        "1 / 0",
+        "def (",
+        WRONG,
+        EXITS,
+        "del redis_retryable",
+        "from mine import *",
+        "print(open('mine.py').read())",
+    ]
+    new = Cell(rng.choice([task.reference, rng.choice(mutants), *others]))
+    own = [position for position, cell in enumerate(job.cells) if cell.grade_id is None]
+    before, (old, *after) = job.cells[: (position := rng.choice(own))], job.cells[position:]
+    changes = [
+        {},
+        {"files": {"mine.py": rng.choice([WRONG, "smtp_retryable = bool", ""]).encode()}},
+        {"language": "en" if job.language == "ru" else "ru"},
+        {"settings": replace(job.settings, seeds={"*": [rng.randrange(100, 200)]})},
+        {"cells": [*before, *after] if len(own) > 3 else job.cells},
+        *[{"cells": [*before, new, *after]}, {"cells": [*before, old, new, *after]}] * 3,
+    ]
+    return replace(job, **rng.choice(changes))
+
+
+@pytest.mark.slow
+@pytest.mark.sandbox
+@pytest.mark.parametrize("seed", range(examples(2)))
+def test_after_any_edit_the_result_is_that_of_a_fresh_grader(judges, seed):
+    job, rng = job_with(), random.Random(seed)
+    for _edit in range(12):
+        job = edited(job if rng.random() < 0.7 else job_with(), rng)  # or else a broken cell would hide later edits
+        step = rng.sample([cell.grade_id for cell in job.cells if cell.grade_id], 2)
+        assert summary(judges.run(job, step)) == summary(job.run())
+
+
+@pytest.fixture
+def click(monkeypatch):
+    """Runs a job on one judge, and returns the positions of the tests that it had to judge."""
+    monkeypatch.setattr(pool, "usable_cores", lambda: 1)
+    judges, judge, positions = pool.JudgePool(), ahead.runner._judge_test, set()
+
+    def counting(cell, position, *args, **options):
+        positions.add(position)
+        return click.forced[position] if position in click.forced else judge(cell, position, *args, **options)
+
+    def click(job):
+        positions.clear()
+        judges.run(job)
+        return sorted(positions)
+
+    click.forced = {}
+    monkeypatch.setattr(ahead.runner, "_judge_test", counting)
+    return click
+
+
+@pytest.mark.sandbox
+def test_only_the_tests_below_a_change_run_again(click):
+    assert click(job_with()) == [1, 2, 3, 5, 6, 7]
+    assert click(job_with(WRONG)) == [5, 6, 7]
+    assert click(job_with(WRONG)) == []
+    assert click(replace(job_with(WRONG), files={"data.txt": b""})) == [1, 2, 3, 5, 6, 7]
+
+
+@pytest.mark.slow
+@pytest.mark.sandbox
+@pytest.mark.parametrize(("change", "again"), [(HANGS, [6, 7]), (EXITS, [5, 6, 7])], ids=["hangs", "exits"])
+def test_nothing_from_a_hang_down_is_reused(click, change, again):
+    click(job_with(change))
+    assert click(job_with(change)) == again
+
+
+@pytest.mark.sandbox
+@pytest.mark.parametrize(
+    "verdict",
+    [
+        Verdict("retry.s3_errors", GRADER_ERROR),
+        Verdict("retry.s3_errors", "wrong", lost=True),
+        Verdict("retry.s3_server", "wrong"),
+    ],
+    ids=["grader error", "timeout", "real server"],
+)
+def test_a_verdict_that_may_depend_on_the_machine_isnt_reused(click, verdict):
+    click.forced[6] = verdict
+    click(job_with())
+    assert click(job_with()) == [6, 7]
 
 
 @pytest.mark.slow
@@ -70,20 +165,9 @@ def test_a_judge_that_dies_costs_no_points(judges, monkeypatch):
     job = job_with()
     remote = ready_remote(judges, job)
     judge = remote.judge
-    monkeypatch.setattr(remote, "judge", lambda position: remote.process.kill() or judge(position))
+    monkeypatch.setattr(remote, "judge", lambda *args, **options: remote.process.kill() or judge(*args, **options))
+    judges._history = pool.History()
     assert [bool(verdict) for verdict in judges.run(job).judgement.verdicts.values()] == [True] * 6
-
-
-@pytest.mark.sandbox
-def test_a_preview_skips_a_slow_demo_but_never_decides_the_grade(monkeypatch):
-    monkeypatch.setattr(pool, "usable_cores", lambda: 1)
-    demo = "def demo():\n    global s3_retryable\n    s3_retryable = bool\n\ndemo()\nfor _ in range(2):\n    demo()"
-    judges, streamed = pool.JudgePool(), []
-    judges._durations = {demo: 5.0}
-    with progress.reporting(lambda grade_id, verdict: streamed.append((grade_id, bool(verdict)))):
-        judged = judges.run(job_with(demo), first=["s3-after"])
-    assert streamed[0] == ("s3-after", True)
-    assert not dict(streamed)["s3-after"] and not judged.judgement.verdicts["s3-after"]
 
 
 @pytest.mark.sandbox
@@ -93,8 +177,9 @@ def test_early_verdicts_count_toward_the_submissions_time_limit():
         verdicts = {position: judge.judge(position) for position in (1, 2, 3, 5, 6, 7)}
         runs = judge.cell_runs()
     runs[4, ""] = (runs[4, ""][0], job.settings.limits.submission_s + 1)
-    judgement = ahead.assemble(job, runs, verdicts).judgement
-    assert [bool(verdict) for verdict in judgement.verdicts.values()] == [True] * 3 + [False] * 3
+    judged, lasting = ahead.assemble(job, ahead.Results(runs, verdicts))
+    assert [bool(verdict) for verdict in judged.judgement.verdicts.values()] == [True] * 3 + [False] * 3
+    assert sorted(lasting.verdicts) == [1, 2, 3]
 
 
 def test_an_instructors_tests_are_judged_in_order():
@@ -107,50 +192,23 @@ def test_an_instructors_tests_are_judged_in_order():
 def test_a_pool_stays_with_one_judge_and_servers_stay_in_this_process():
     names = ["answers", "open", "http"]
     cells = [Cell(f'check("breaker.{name}", CircuitBreaker)', name) for name in names]
-    queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=["open", "http"])
+    queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=[])
     taken = [queue.take(judge) for judge in (1, 2, scheduler.LOCAL, 1)]
-    assert [item and item.grade_id for item in taken] == ["open", None, "http", "answers"]
+    assert [item and item.grade_id for item in taken] == ["answers", None, "http", "open"]
 
 
-def test_the_judge_with_the_servers_leaves_the_rest_of_the_step_to_the_others():
-    names = ["open", "http"]
-    cells = [Cell(f'check("breaker.{name}", CircuitBreaker)', name) for name in names]
-    queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=names)
-    assert [queue.take(judge).grade_id for judge in (scheduler.LOCAL, 1)] == ["http", "open"]
-
-
-def test_other_tests_wait_until_the_step_is_judged():
-    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), ["s3-after"], head_start_s=60)
-    step = queue.take(scheduler.LOCAL)
-    with ThreadPoolExecutor() as threads:
-        other = threads.submit(queue.take, 1)
-        with pytest.raises(TimeoutError):
-            other.result(0.05)
-        queue.record(step, ahead.EarlyVerdict(None, 0.0, is_final=True))
-        assert other.result(30).grade_id == "redis-before"
-
-
-def test_a_step_that_never_finishes_holds_up_the_others_only_briefly():
-    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), ["s3-after"], head_start_s=0.01)
-    assert [queue.take(judge).grade_id for judge in (scheduler.LOCAL, 1)] == ["s3-after", "redis-before"]
-
-
-@pytest.mark.parametrize(("demo_s", "taken_by_other"), [(2.0, 3), (1.0, 6)])
-def test_only_the_local_judge_runs_a_demo_that_isnt_worth_repeating(demo_s, taken_by_other):
-    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), first=[])
-    queue.reserve_tail([0, 1, 1, 1, demo_s, 1, 1, 1, 0])
-    assert len(list(iter(lambda: queue.take(1), None))) == taken_by_other
-
-
-def test_a_slow_setup_cell_doesnt_leave_a_blank_notebook_to_one_judge():
-    assert scheduler.tail_start(scheduler.items_of(job_with().cells, SETTINGS), [5, *[0] * 8]) == 9
-
-
-@pytest.mark.parametrize(("above_s", "expected"), [(1, "redis-after"), (9, "redis-before")])
-def test_the_local_judge_skips_ahead_only_if_the_other_can_finish_the_rest(above_s, expected):
-    queue = scheduler.Scheduler(scheduler.items_of(job_with().cells, SETTINGS), first=[])
-    queue.reserve_tail([0, above_s, 1, 1, 2, 1, 1, 1, 0])
-    assert queue.take(scheduler.LOCAL).grade_id == expected
+def test_one_judge_runs_the_steps_examples_while_another_starts_on_its_hidden_cases():
+    cells = [Cell(f'check("breaker.{name}", CircuitBreaker)', name) for name in ["answers", "open", "state", "http"]]
+    queue = scheduler.Scheduler(scheduler.items_of(cells, SETTINGS), first=["open", "state", "http"])
+    taken = [(item.grade_id, item.examples_only) for item in map(queue.take, (0, 1, 0, 0, 1, 1))]
+    assert taken == [
+        ("open", True),
+        ("open", False),
+        ("state", True),
+        ("http", False),
+        ("state", False),
+        ("answers", False),
+    ]
 
 
 @pytest.mark.parametrize(

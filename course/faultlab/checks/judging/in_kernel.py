@@ -85,6 +85,7 @@ def judge_here(
             if not leftover_threads.stop(earlier_threads):
                 print(_(STILL_RUNNING))
             raise
+        verdict.lost |= subject.has_hung
         lanes.give_up()
         if not verdict and not leftover_threads.stop(earlier_threads):
             verdict.message = f"{verdict.message} {_(STILL_RUNNING)}".lstrip()

@@ -48,7 +48,7 @@ export async function attach(panel) {
 class Exercise {
   // The `starters`, and the `grade` or a class's `receipt`, `feedback`, and `notices`. See `lab/results.py`.
   recorded = {};
-  // The running job's `phase` and `results`, and the last job's final event.
+  // The running job's `phase`, its `results`, and those of just the `examples`. Then the last job's final event.
   job = null;
   outcome = {};
   tasks = [];
@@ -129,7 +129,7 @@ class Exercise {
     return this.tasks.findLast(({ start }) => widgets.indexOf(start) <= activeCellIndex);
   }
 
-  get #currentChecks() { return (this.focus.page ?? this.currentTask)?.checks ?? []; }
+  get currentChecks() { return (this.focus.page ?? this.currentTask)?.checks ?? []; }
 
   // A returning learner goes back to where they were, unless they have already moved.
   async #resume() {
@@ -326,7 +326,7 @@ class Exercise {
   get assessed() { return this.panel.model.getMetadata(ASSESSED_KEY) ?? {}; }
   set assessed(value) { this.panel.model.setMetadata(ASSESSED_KEY, value); }
 
-  #drawSoon() { this.#timer ??= setTimeout(() => this.draw(), REDRAW_MS); }
+  #drawSoon(delayMs = REDRAW_MS) { this.#timer ??= setTimeout(() => this.draw(), delayMs); }
 
   async refresh() {
     if (this.job) return;
@@ -372,7 +372,7 @@ class Exercise {
 
   async #run(onEvent) {
     if (this.isClass && !(await this.#mayReplaceTeamsWork())) return {};
-    return this.grader.run(onEvent, this.#currentChecks.map(({ id }) => id));
+    return this.grader.run(onEvent, this.currentChecks.map(({ id }) => id));
   }
 
   async #mayReplaceTeamsWork() {
@@ -396,19 +396,18 @@ class Exercise {
 
   async #trackJob(run) {
     if (this.job) return;
-    const job = { phase: "saving", results: {}, sources: this.panel.content.widgets.map(sourceOf) };
+    const job = { phase: "saving", results: {}, examples: {}, sources: this.panel.content.widgets.map(sourceOf) };
     Object.assign(this, { job, isLoading: false, outcome: {}, previousScore: this.recorded.grade?.score });
     this.sidebar.beginJob();
     this.draw();
     try {
-      this.outcome = await run(({ phase, check, result }) => {
-        const isRepeat = Boolean(job.results[check]);
-        if (check) job.results[check] = result;
+      this.outcome = await run(({ phase, check, result, examplesOnly }) => {
+        if (check) job[examplesOnly ? "examples" : "results"][check] = result;
         else job.phase = phase;
-        const ends = (checks) => checks.some(({ id }) => id === check) && checks.every(({ id }) => job.results[id]);
-        // A full redraw takes CPU from the grader, so it waits until there's a whole step or task to show.
-        if (isRepeat) this.#drawSoon();
-        else if (ends(this.#currentChecks) || this.tasks.some(({ checks }) => ends(checks))) this.draw();
+        const has = (checks) => checks.some(({ id }) => id === check);
+        const ends = ({ checks }) => has(checks) && checks.every(({ id }) => job.results[id]);
+        // A full redraw takes CPU from the grader, so it waits until there's a whole task to show, or the current step.
+        if (has(this.currentChecks) || this.tasks.some(ends)) this.#drawSoon(0);
         else this.sidebar.drawProgress();
       });
       await this.#load();
@@ -451,8 +450,12 @@ class Exercise {
     const assessed = config.role === "solo" ? {} : this.assessed;
     const isGrading = Boolean(this.job) && !this.isClass;
     if (isGrading) {
-      this.tasks = evaluate(outline, { ...this.recorded, grade: this.job }, new WeakSet(), assessed, this.goals);
-      for (const task of this.tasks) if (!task.checks.every(({ isGraded }) => isGraded)) task.state = "checking";
+      const { results, examples, sources } = this.job;
+      // A failed example is a failure already, but passing them all proves little.
+      const failures = Object.entries(examples).filter(([_id, { status }]) => status !== "right");
+      const grade = { sources, results: { ...Object.fromEntries(failures), ...results } };
+      this.tasks = evaluate(outline, { ...this.recorded, grade }, new WeakSet(), assessed, this.goals);
+      for (const task of this.tasks) if (!task.checks.every(({ id }) => results[id])) task.state = "checking";
     } else {
       this.tasks = evaluate(outline, this.recorded, this.#ranSinceGrade, assessed, this.goals);
       this.cells.adapt(this.tasks, this.recorded.starters);

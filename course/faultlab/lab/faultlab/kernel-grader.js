@@ -7,7 +7,6 @@ import { errorName, linesOf, sourceOf, tasksOf } from "./outline.js";
 // As in `checks/judging/results/sidebar.py`.
 const RESULT_MIME = "application/vnd.faultlab.result";
 const MODULE = "__import__('importlib').import_module('faultlab.checks.judging.results.sidebar')";
-const GRADE = `${MODULE}.grade`;
 // Otherwise, a cell that no longer runs would be graded on what it defined earlier.
 const FORGET_VARIABLES = "get_ipython().reset(new_session=False)";
 const STOP_WAIT_MS = 2000;
@@ -53,7 +52,8 @@ export class KernelGrader {
   async examples() { return (await this.#fetchExerciseData()).examples; }
   async prepare() { return false; }
 
-  run(onEvent) { return this.#withKernel(onEvent, () => this.#runCells(onEvent)); }
+  // `first` has the IDs of the checks whose examples come before any of their hidden cases.
+  run(onEvent, first) { return this.#withKernel(onEvent, () => this.#runCells(onEvent, first)); }
 
   stressTester(names) {
     const run = (onEvent) => this.#withKernel(onEvent, () => this.#stress(names, onEvent));
@@ -79,25 +79,36 @@ export class KernelGrader {
     }
   }
 
-  async #runCells(onEvent) {
+  async #runCells(onEvent, first) {
     const cells = [...this.panel.content.widgets];
     const checks = tasksOf(cells, "").flatMap((task) => task.checks);
     const grade = { results: {}, sources: cells.map(sourceOf) };
+    const code = cells.slice(0, cells.indexOf(checks.at(-1)?.cell) + 1).filter(isRunnable);
+    const checkIn = (cell) => checks.find((check) => check.cell === cell);
     const errors = new Map();
-    let followsCheck = "False";  // Python source; True lets `grade` reuse results, as no cell has run in between
-    await this.#execute(FORGET_VARIABLES);
+    let followsCheck = false;  // lets `grade` reuse results, as no cell has run in between
+    const judge = async ({ cell, code: answer, id }, hidden) => {
+      const flags = [followsCheck, hidden].map((flag) => (flag ? "True" : "False"));
+      const result = await this.#execute(`${MODULE}.grade(${code.indexOf(cell)}, globals(), ${flags})`);
+      if (result.status === "not attempted") Object.assign(result, errors.get(answer));
+      followsCheck = true;
+      onEvent({ check: id, result, examplesOnly: !hidden });
+      return result;
+    };
+    await this.#execute(`${FORGET_VARIABLES}; ${MODULE}.begin(${JSON.stringify(code.map(sourceOf))})`);
     onEvent({ phase: "checking" });
-    for (const cell of cells.slice(0, cells.indexOf(checks.at(-1)?.cell) + 1)) {
+    for (const [position, cell] of code.entries()) {
       if (this.#isCanceled) return { end: "canceled" };
-      const check = checks.find((candidate) => candidate.cell === cell);
-      if (check) {
-        const result = await this.#execute(`${GRADE}(${JSON.stringify(sourceOf(cell))}, globals(), ${followsCheck})`);
-        if (result.status === "not attempted") Object.assign(result, errors.get(check.code));
-        grade.results[check.id] = result;
-        followsCheck = "True";
-        onEvent({ check: check.id, result });
-      } else if (isRunnable(cell)) {
-        followsCheck = "False";
+      const check = checkIn(cell);
+      if (check && !followsCheck) {
+        for (const next of code.slice(position).map(checkIn)) {
+          if (!next) break;
+          if (first.includes(next.id)) await judge(next, false);
+        }
+      }
+      if (check) grade.results[check.id] = await judge(check, true);
+      else {
+        followsCheck = false;
         errors.set(cell, await this.#runCell(cell));
       }
     }

@@ -25,7 +25,9 @@ export function changeDetector(sources) {
   return (cell) => !known.has(sourceOf(cell).trimEnd());
 }
 
-export const defines = (source, name) => new RegExp(`^(class |def )?${name}\\b`, "m").test(source);
+// Every redraw asks this of every cell, and `includes` rules out most of them quickly.
+export const defines = (source, name) =>
+  source.includes(name) && new RegExp(`^(class |def )?${name}\\b`, "m").test(source);
 
 const isProse = (cell) => cell.model.type === "markdown" && !isAnswer(cell);
 

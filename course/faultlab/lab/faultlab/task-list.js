@@ -8,7 +8,7 @@ import { config } from "./host.js";
 import { defines, sourceOf } from "./outline.js";
 import { locateCrash, stubsIn } from "./places.js";
 import { STATUS_ICONS, sum } from "./results.js";
-import { currentStep, isDone, isExplored, isRight, ruleNumbers } from "./steps.js";
+import { currentStep, isDone, isExplored, isFailing, isRight, ruleNumbers } from "./steps.js";
 
 const UNSCORED = [[undefined, "notRun"], ["not attempted", "notAttempted"], ["not checked here", "notHere"]];
 
@@ -88,11 +88,19 @@ export class TaskList {
 
   // The current step is graded first. It's all that a task shows until the other steps are graded too.
   #earlyResults(task) {
-    const { focus, job } = this.exercise;
-    const isReady = ({ checks }) => checks.length > 0 && checks.every(({ id }) => job?.results[id]);
-    const steps = task.steps.filter((step) => step.start === focus.page?.start && isReady(step));
-    const checks = steps.flatMap((step) => step.checks);
-    return { ...task, steps, checks, score: sum(checks, "score") };
+    const { focus, job, currentChecks } = this.exercise;
+    const step = task.steps.find(({ start }) => start === focus.page?.start);
+    const current = (step ?? task).checks.filter((check) => currentChecks.some(({ id }) => id === check.id));
+    const isJudged = ({ id }) => Boolean(job?.results[id]);
+    if (step && current.length && current.every(isJudged)) {
+      return { ...task, steps: [step], checks: current, score: sum(current, "score") };
+    }
+    // Until then, the step shows its first failure, or else the checks that have passed so far.
+    const canFail = job && (!step || isFailing(step));
+    const failure = canFail && distinctFailures(current.filter(({ isGraded }) => isGraded))[0];
+    const passing = current.map(({ id }) => ({ id, ...(job?.results[id] ?? job?.examples[id]) })).filter(isRight);
+    const checks = failure ? [{ ...failure, step }] : passing.map((check) => ({ ...check, isGraded: isJudged(check) }));
+    return { ...task, steps: [], checks, score: 0 };
   }
 
   // A task is redrawn only if one of these has changed.
@@ -166,7 +174,8 @@ export class TaskList {
     const withCard = (check) => ({ ...check, card: check.card ?? (isEditing && check.cellCard) });
     const failuresIn = (subset) => distinctFailures(subset).map(withCard);
     if (state === "checking") {
-      const early = steps.length > 0 && h("div.fx-content.fx-early", {}, ...this.#steps(task, failuresIn));
+      const rows = steps.length ? this.#steps(task, failuresIn) : checks.map((check) => this.#firstVerdict(check));
+      const early = rows.length > 0 && h("div.fx-content.fx-early", { "data-whole-step": steps.length > 0 }, ...rows);
       return [h("div.fx-row", {}, summary), early];
     }
     const failures = () => (state === "untouched" ? [] : failuresIn(checks));
@@ -179,6 +188,12 @@ export class TaskList {
       this.exercise.replay.linkFor(task),
       this.exercise.stress.nodeFor(task),
     ]);
+  }
+
+  #firstVerdict(check) {
+    if (check.hasFailed) return this.#failure(check, true);
+    const remark = !check.isGraded && h("small", {}, this.say("examplesPass"));
+    return h("div.fx-row.fx-line", {}, icon(remark ? "checking" : "done", this.say), span(check.title, remark));
   }
 
   #checks(task, failures, hasResults) {

@@ -12,8 +12,6 @@ from faultlab.sim.trace import Trace
 Result = TypeVar("Result")
 HANDLER_EVENTS = ("start", "deliver", "timer", "request")
 TIMES_SHOWN_MAX = 8
-# The entry of `Subject.memo` for results that depend only on their keys, which stay valid when another cell runs.
-_PURE_RESULTS = "pure results"
 
 
 class Packet(NamedTuple):

@@ -13,6 +13,7 @@ from faultlab.checks.judging.in_kernel import find_check, judge_here
 from faultlab.checks.judging.registry import Check
 from faultlab.checks.judging.results import verdict_json
 from faultlab.checks.judging.results.card import NOT_HERE, Verdict
+from faultlab.checks.judging.reuse import first_change, is_repeatable
 from faultlab.checks.judging.test_cells import NotATest, parse_test
 from faultlab.i18n import _
 
@@ -26,7 +27,8 @@ PROGRAMMING_ERROR = re.compile(r"(?:Attribute|Index|Key|Name|Recursion|Type|Unbo
 FRAME = re.compile(r"File (?!.*/(?:lib/python|faultlab/(?:sim|checks)/)).*, line (\d+), in .*\n +(.+)")
 # A task's checks share the results of its test cases, as they do in the grader (see `Subject.memo`).
 _memo: dict[Any, Any] = {}
-_graded: dict[str, Verdict] = {}  # each check's latest verdict from `grade`
+_cells: list[str] = []  # the notebook's cells at the latest click
+_graded: dict[int, Verdict] = {}  # their verdicts so far, by position
 
 
 def describe(verdict: Verdict) -> dict[str, Any]:
@@ -51,30 +53,45 @@ def crash_in(verdict: Mapping[str, Any]) -> dict[str, Any] | None:
     return {**location, "error": error[0]} if error else None
 
 
-def grade(source: str, scope: dict[str, Any], follows_check: bool) -> None:
-    """Run a test cell's check on its visible and hidden cases, and send the result to the sidebar.
+def begin(cells: Sequence[str]) -> None:
+    """Start grading a notebook with these cells. The previous click's verdicts still hold above the first change."""
+    unrepeatable = [position for position, verdict in _graded.items() if not is_repeatable(verdict)]
+    end = min([first_change(_cells, cells), *unrepeatable])
+    for position in [position for position in _graded if position >= end]:
+        del _graded[position]
+    _cells[:] = cells
+
+
+def grade(position: int, scope: dict[str, Any], follows_check: bool, hidden: bool) -> None:
+    """Run a test cell's check, with or without its hidden cases, and send the result to the sidebar.
 
     Pass `follows_check` if none of the learner's cells has run since the previous call, so results can be reused."""
     from IPython.display import display
 
     if not follows_check:
         _memo.clear()
+    verdict = _graded[position] if position in _graded else _judge(_cells[position], scope, hidden)
+    if hidden:
+        _graded[position] = verdict
+    display({MIME_TYPE: json.dumps(describe(verdict))}, raw=True)
+
+
+def _judge(source: str, scope: dict[str, Any], hidden: bool) -> Verdict:
     try:
         name, arguments = parse_test(source)
     except NotATest:
-        verdict = Verdict("", NOT_HERE)
-    else:
-        objects = {argument: scope[argument] for argument in arguments if argument in scope}
-        verdict = _graded[name] = judge_here(find_check(name), arguments, objects, scope, hidden=True, memo=_memo)
-    display({MIME_TYPE: json.dumps(describe(verdict))}, raw=True)
+        return Verdict("", NOT_HERE)
+    objects = {argument: scope[argument] for argument in arguments if argument in scope}
+    return judge_here(find_check(name), arguments, objects, scope, hidden=hidden, memo=_memo)
 
 
 def apply_caps(points: Mapping[str, float]) -> None:
     """Once these checks have been graded, send the results that a task's cap changes, by check name."""
     from IPython.display import display
 
-    capped = with_caps(_graded, points)
-    changed = {name: describe(verdict) for name, verdict in capped.items() if verdict is not _graded[name]}
+    verdicts = {verdict.check: verdict for verdict in _graded.values()}
+    capped = with_caps(verdicts, points)
+    changed = {name: describe(verdict) for name, verdict in capped.items() if verdict is not verdicts[name]}
     display({MIME_TYPE: json.dumps(changed)}, raw=True)
 
 

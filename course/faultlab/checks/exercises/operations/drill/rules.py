@@ -12,7 +12,7 @@ from functools import lru_cache
 from faultlab.checks.exercises.operations.drill.runbook_run import Run, play
 from faultlab.checks.judging import Trial
 from faultlab.checks.judging.subject import Ref
-from faultlab.checks.judging.trial import TOO_SLOW
+from faultlab.checks.judging.trial import LISTED
 from faultlab.i18n import N_, _, language
 from faultlab.models.oncall.actions import Action
 from faultlab.models.oncall.debrief import Debrief, debrief_of
@@ -48,7 +48,7 @@ class Miss:
 
 def grade_runbook(t: Trial, level: str, draw: int | None) -> float:
     """Return the credit for a level's examples, or for the hidden drills that the number `draw` picks."""
-    t.cause = TOO_SLOW  # There's nothing to shrink.
+    t.cause = LISTED  # There's nothing to shrink.
     if not isinstance(t.value(t.objects[0]), Ref):
         t.fail(_("The answer must be a function, runbook(bank). A drill's action log earns no points."))
     misses: dict[str, Miss] = {}
