@@ -1,6 +1,9 @@
-"""The time from clicking Check and grade on a correct 3.2 to its results, in Chromium, from each graded step.
+"""The time from clicking Check and grade to its results, in Chromium, after each of the edits in `edits.py`.
 
-The peer is stock nbgrader's route from the same notebook to its feedback page: submit, collect, autograde, and
+make bench BENCH=button            every exercise, which takes about half an hour
+make bench BENCH="button 3.2 3.6"  those whose names contain one of these
+
+The peer is stock nbgrader's route from the solved notebook to its feedback page: submit, collect, autograde, and
 generate, release, and fetch the feedback. It runs in one warm process, as in Formgrader, and its six clicks take no
 time. It has no sandbox, and runs only the example cases.
 """
@@ -8,98 +11,135 @@ time. It has no sandbox, and runs only the example cases.
 from __future__ import annotations
 
 import shutil
-import statistics
 import sys
 import time
-from pathlib import Path
+from contextlib import closing
+from dataclasses import replace
+from statistics import median
+from typing import NamedTuple
 
 import browser_fixtures
 import goals
-import nbformat
 import psutil
+import pytest
 import stock_nbgrader
+from edits import Edit, Exercise
+from judge_solution import SETTINGS
 
-from faultlab.authoring.assignments import instructor_version
+from autograder.judge.ahead import EarlyJudge
+from autograder.judge.job import Job
+from autograder.workflow.check import cells_of
 from faultlab.authoring.build import ROOT
+from faultlab.checks.judging import warm_up
 
-NAME = "3.2-resilience"
-# The start of each task's heading, and how many of its steps are autograded. An optional task is a single page.
-TASKS = {"Warm-up": 2, "Task 1": 4, "Task 2": 4, "Task 3": 7, "Optional: A retry": 1, "Optional: Retry policies": 1}
-CLICK = """(heading) => new Promise((resolve) => {
-  const button = document.querySelector(".fx-toolbar button"), start = performance.now(), times = {};
+EXERCISES = sorted(path.stem for path in (ROOT / "solutions").glob("*.md"))
+CHOSEN = [name for name in EXERCISES if any(part in name for part in sys.argv[1:] or [""])]
+WRITE = """({ answers, heading }) => {
+  const notebook = jupyterapp.shell.currentWidget.content;
+  for (const { id, sharedModel } of notebook.model.cells) {
+    if (id in answers && answers[id] !== sharedModel.getSource()) sharedModel.setSource(answers[id]);
+  }
+  notebook.activeCellIndex = notebook.widgets.findIndex(({ model }) => model.id === heading);
+}"""
+CLICK = """() => new Promise((resolve) => {
+  const button = document.querySelector(".fx-toolbar button"), start = performance.now(), times = [];
+  const current = document.querySelector(".fx-tasks > li:has(> details[open])");
   const observer = new MutationObserver(() => {
-    const seconds = (performance.now() - start) / 1000;
-    const checking = [...document.querySelectorAll('.fx-tasks > li[data-state="checking"]')];
-    const current = checking.find((task) => task.querySelector("b").textContent.startsWith(heading));
-    if (!current || current.querySelector(".fx-early")) times["current step"] ??= seconds;
-    if (!checking.length) times["every task"] ??= seconds;
-    if (button.ariaDisabled === "true") return;
-    observer.disconnect();
-    resolve({ ...times, "recorded grade": seconds });
+    const early = current.querySelector(".fx-early"), isTaskDone = current.dataset.state !== "checking";
+    const isAllDone = !document.querySelector('.fx-tasks > li[data-state="checking"]');
+    const isStepDone = isTaskDone || (early && early.dataset.wholeStep !== "false");
+    [isTaskDone || early, isStepDone, isAllDone, button.ariaDisabled !== "true"].forEach((isShown, index) => {
+      if (isShown) times[index] ??= (performance.now() - start) / 1000;
+    });
+    if (times[3]) resolve(times, observer.disconnect());
   });
   button.click();
   observer.observe(document.querySelector(".fx-results"), { subtree: true, attributes: true, childList: true });
 })"""
-clicks: dict[str, dict[str, float]] = {}  # by step
-peer_s: list[float] = []
 
 
-def wait_until_idle() -> None:
-    """A learner takes minutes to write an answer, so the course has finished starting by the first click."""
+class Waits(NamedTuple):
+    first_verdict: float
+    step: float
+    everything: float
+    recorded: float
+
+
+def click_after(edit: Edit, page) -> Waits:
+    page.evaluate(WRITE, edit._asdict())
+    # A learner takes minutes to write an answer, so the course has finished starting by the first click.
     deadline = time.monotonic() + 90
-    while psutil.cpu_percent(interval=2) > 15:
+    while psutil.cpu_percent(interval=0.7) > 20:
         assert time.monotonic() < deadline, "The CPU never went idle. Either the page or another program is busy."
+    waits = Waits(*page.evaluate(CLICK))
+    print(*(f"{seconds:6.2f}" for seconds in waits), "", edit.title, flush=True)
+    return waits
 
 
-def click_from_each_step(page) -> None:
-    for heading, steps in TASKS.items():
-        assert page.locator(".fx-tasks b", has_text=heading).count()
-        page.get_by_role("button", name="Instructions").click()
-        page.locator(".jp-Notebook h2", has_text=heading).click()
-        for step in range(steps):
-            if steps > 1:
-                page.get_by_role("button", name="Instructions").click()
-                page.locator(".fx-bar-steps button").nth(step).click()
-            wait_until_idle()
-            clicks[f"{heading}, step {step + 1}"] = page.evaluate(CLICK, heading)
-            assert page.locator(".fx-score b").inner_text() == "90"
+def seconds_of_checks(exercise: Exercise, edit: Edit) -> dict[str, float]:
+    """For the edited cell and each one below it, how long the checks from there down take on one judge."""
+    code = [cell for cell in exercise.source.cells if cell.cell_type == "code"]
+    cells = [
+        replace(judged, source=edit.answers.get(cell.id, cell.source))
+        for cell, judged in zip(code, cells_of(exercise.source), strict=True)
+    ]
+    below = range([cell.id for cell in code].index(edit.cell), len(cells))
+    with closing(EarlyJudge(Job(cells, {}, "en", "", SETTINGS))) as judge:
+        seconds = {position: judge.judge(position).seconds for position in below if cells[position].grade_id}
+    return {code[start].id: sum(seconds.get(position, 0) for position in range(start, len(cells))) for start in below}
 
 
-def test_the_button(learner, running_lab, token, tmp_path_factory) -> None:
-    root: Path = tmp_path_factory.mktemp("course")
+def require_proportional(what: str, waits: list[Waits], checks_s: list[float]) -> None:
+    ratios = [(wait.everything - 0.5) / seconds for wait, seconds in zip(waits, checks_s, strict=True)]
+    print("The checks from each edit down take", *(f"{seconds:.2f}" for seconds in checks_s), "s.")
+    goals.at_most(f"{what}, slowest wait for all results, less 0.5 s, over those checks' time", max(ratios), 1.2)
+
+
+@pytest.mark.parametrize("name", CHOSEN)
+def test_the_button(name, learner, running_lab, token, tmp_path_factory) -> None:
+    root, exercise = tmp_path_factory.mktemp("course"), Exercise(name)
     for folder in ("course/en", "exercises"):
         shutil.copytree(ROOT / folder, root / folder)
-    (source,) = instructor_version(ROOT, NAME, "en").values()
-    answers = {cell.id: cell.source for cell in source.cells if cell.metadata.get("nbgrader", {}).get("solution")}
-    solved = nbformat.read(root / f"exercises/en/{NAME}/{NAME}.ipynb", 4)
-    for cell in solved.cells:
-        cell.source = answers.get(cell.id, cell.source)
-    stock_nbgrader.write(root / "work", NAME, solved)
-    # A virtual machine's speed drifts, so the peer runs both before and after the clicks.
-    peer_s.extend(stock_nbgrader.seconds_to_feedback(tmp_path_factory.mktemp("stock"), NAME, source, answers))
+    shutil.copytree(ROOT / "exercises/en" / name, root / "work" / name)
+    touch_ups, mistakes = list(exercise.touch_ups()), list(exercise.mistakes())
     with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
         with learner.new_page() as page:
-            page.goto(f"{lab.url}/?token={token}")
-            page.get_by_role("button", name="Continue").click()
+            page.goto(f"{lab.url}/lab/tree/work/{name}/{name}.ipynb?token={token}")
             page.locator(".fx-tasks > li").first.wait_for(state="attached")
-            click_from_each_step(page)
-    peer_s.extend(stock_nbgrader.seconds_to_feedback(tmp_path_factory.mktemp("stock"), NAME, source, answers))
+            print(f"\n{name}: seconds to the first verdict, the whole step, all results, and the recorded grade")
+            in_order = [click_after(edit, page) for edit in exercise.in_order()]
+            stock = stock_nbgrader.seconds_to_feedback(tmp_path_factory.mktemp("stock"), name, exercise)
+            touched = [click_after(edit, page) for edit in touch_ups]
+            wrong = [click_after(edit, page) for edit in mistakes]
+    warm_up.run_setups(cell.source for cell in cells_of(exercise.source) if cell.grade_id)
+    wrong_s = [seconds_of_checks(exercise, edit)[edit.cell] for edit in mistakes]
+    correct_s = seconds_of_checks(exercise, touch_ups[0])
+    require_proportional(f"{name}, correct", touched, [correct_s[edit.cell] for edit in touch_ups])
+    require_proportional(f"{name}, wrong", wrong, wrong_s)
+    peer_s = median(stock)
+    print(f"Stock nbgrader takes {peer_s:.1f} s ({min(stock):.1f} to {max(stock):.1f} s).")
+    for what, waits in (("in order", in_order), ("wrong", wrong)):
+        typical = Waits(*map(median, zip(*waits, strict=True)))
+        print(f"Medians, {what}:", *(f"{seconds:.2f}" for seconds in typical))
+        goals.at_least(f"{name}, {what}, first verdict's speedup over stock", peer_s / typical.first_verdict, 10)
+    if name.startswith("3.2"):
+        goals.at_least("3.2, speedup of all results", peer_s / median(wait.everything for wait in in_order), 10)
+        goals.at_least("3.2, speedup of the recorded grade", peer_s / median(wait.recorded for wait in in_order), 2)
+        goals.at_least("3.2, speedup of the slowest whole step", peer_s / max(wait.step for wait in in_order), 10)
 
 
-def main() -> int:
-    browser_fixtures.run_tests_of_main()
-    peer = statistics.median(peer_s)
-    print(f"Stock nbgrader takes {peer:.1f} s ({min(peer_s):.1f} to {max(peer_s):.1f} s).")
-    for step, times in clicks.items():
-        seconds = times["current step"]
-        goals.at_least(f"{step} ({seconds:.1f} s), speedup over stock nbgrader", peer / seconds, 10)
-    first, *others = clicks.values()
-    for what, speedup in (("every task", 3), ("recorded grade", 2)):
-        later = statistics.median(click[what] for click in others)
-        print(f"{what}: {first[what]:.1f} s on the first click, then {later:.1f} s")
-        goals.at_least(f"{what}, speedup over stock nbgrader", peer / later, speedup)
-    return goals.exit_status()
+@pytest.mark.parametrize("name", [name for name in CHOSEN if name.startswith(("3.2", "3.6"))])
+def test_the_site(name, learner, site) -> None:
+    """The site has no peer, so its times are only reported."""
+    exercise = Exercise(name)
+    with learner.new_page() as page:
+        page.goto(f"{site}/notebooks/index.html?path=exercises/en/{name}/{name}.ipynb")
+        page.locator(".fx-tasks > li").first.wait_for(state="attached")
+        print(f"\n{name}, on the site")
+        for edit in (*exercise.touch_ups(), *exercise.mistakes()):
+            click_after(edit, page)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    browser_fixtures.run_tests_of_main()
+    sys.exit(goals.exit_status())

@@ -17,6 +17,7 @@ from faultlab.authoring.markdown import ASSIGNMENTS
 from faultlab.checks import judging
 
 LEDGER = "capstone-ledger"
+SETTINGS = Settings(Limits(), 512, "", False, "", {})
 
 
 def ledger_designs() -> dict[str, str]:
@@ -31,7 +32,7 @@ def judge_sandboxed(exercise: str, design: str = "") -> list[str]:
     if design:
         sources = iter([ledger_designs()[design]])
         cells = [Cell(next(sources, "")) if "### BEGIN SOLUTION" in cell.source else cell for cell in cells]
-    verdicts = Job(cells, {}, "en", "", Settings(Limits(), 512, "", False, "", {})).run().judgement.verdicts
+    verdicts = Job(cells, {}, "en", "", SETTINGS).run().judgement.verdicts
     return [grade_id for grade_id, verdict in verdicts.items() if not verdict]
 
 

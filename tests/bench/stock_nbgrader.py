@@ -7,6 +7,7 @@ from pathlib import Path
 
 import nbformat
 from cost import Cost, measure
+from edits import Exercise
 from nbformat import NotebookNode
 from nbformat.v4 import new_code_cell, new_notebook
 from nbgrader.utils import compute_checksum
@@ -32,7 +33,8 @@ with open("seconds.txt", "w") as seconds:
         for step in (api.autograde, api.generate_feedback, api.release_feedback, api.fetch_feedback):
             assert (result := step(name, student))["success"], result
         print(time.monotonic() - start, file=seconds)
-assert api.get_submission(name, student)["code_score"] == 90
+submission = api.get_submission(name, student)
+assert submission["code_score"] == submission["max_code_score"]
 """
 
 
@@ -66,14 +68,14 @@ def autograde(root: Path, count: int) -> Cost:
     return measure(root, "-c", MAIN, "autograde", TRIVIAL)
 
 
-def seconds_to_feedback(root: Path, name: str, source: NotebookNode, answers: dict[str, str]) -> list[float]:
-    """The times of three rounds from submitting to fetching feedback. `answers` has each answer by cell ID."""
-    write(root / "source", name, source)
+def seconds_to_feedback(root: Path, name: str, exercise: Exercise) -> list[float]:
+    """The times of three rounds from submitting to fetching feedback."""
+    write(root / "source", name, exercise.source)
     (root / "exchange").mkdir()
     measure(root, "-c", MAIN, "generate_assignment", name, "--course=stock")
     solved = nbformat.read(root / "release" / name / f"{name}.ipynb", 4)
     for cell in solved.cells:
-        cell.source = answers.get(cell.id, cell.source)
+        cell.source = exercise.solved.get(cell.id, cell.source)
     write(root, name, solved)
     measure(root, "-c", TO_FEEDBACK, name)
     return [float(line) for line in (root / "seconds.txt").read_text().split()]
