@@ -8,8 +8,6 @@ ESCAPING = ("utf-7", "hz")
 
 def encoding_of(data: bytes, among: Collection[str] | None = None) -> str:
     """Return the most likely encoding. A few words in a legacy code page can be ambiguous."""
-    if data.isascii() and b"\0" not in data and b"\x1b" not in data:  # UTF-16 has zeros, and ISO-2022 has escapes
-        return "utf-8"
     import chardet  # most commands read no such text, and the course site doesn't ship the library
 
     detected = chardet.detect(

@@ -188,9 +188,9 @@ def error_line(handler: str, exception: str = "", text: str = "", hang: str = "n
     handler = _one_line(handler, NAME_CHARS_MAX)
     exception = _one_line(exception, NAME_CHARS_MAX)
     if not exception:
-        return msg(
-            "{handler} ran too long and was stopped; check it for an infinite loop", handler=handler, hang=hang[:1000]
-        )
+        line = msg("{handler} ran too long and was stopped; check it for an infinite loop", handler=handler)
+        line.values = {**line.values, "hang": hang[:1000]}  # for a verdict, which names the place in its own words
+        return line
     line = msg("{exception} in {handler}", exception=exception, handler=handler)
     shortened = _one_line(text, LINE_CHARS_MAX - len(line) - len(": "))
     if not shortened:
