@@ -4,6 +4,7 @@ import ast
 import re
 from collections import defaultdict
 from collections.abc import Sequence
+from functools import lru_cache
 
 from autograder.submissions.notebook_cells import Data, SubmittedCell
 
@@ -16,17 +17,21 @@ GROWTH_MAX = 4
 
 def undo(cells: list[SubmittedCell], released: Sequence[Data]) -> None:
     """Give each code cell that was only reformatted its released text back, so that it counts as unedited."""
-    originals: defaultdict[str, list[str]] = defaultdict(list)
-    for notebook in released:
-        for original in notebook["cells"]:
-            if original["cell_type"] == "code":
-                source = "".join(original["source"])
-                originals[words_of(source)].append(source)
+    sources = ["".join(cell["source"]) for book in released for cell in book["cells"] if cell["cell_type"] == "code"]
+    originals = _by_words(tuple(sources))
     for cell in cells:
-        # The syntax tree has no comments, but the words do.
-        candidates = originals.get(words_of(cell.source), []) if cell.type == "code" else []
-        if cell.source not in candidates:
+        if cell.type == "code" and cell.source not in sources:
+            # The syntax tree has no comments, but the words do.
+            candidates = originals.get(words_of(cell.source), [])
             cell.source = next((source for source in candidates if _is_same_code(cell.source, source)), cell.source)
+
+
+@lru_cache(maxsize=16)
+def _by_words(sources: tuple[str, ...]) -> dict[str, list[str]]:
+    originals: defaultdict[str, list[str]] = defaultdict(list)
+    for source in sources:
+        originals[words_of(source)].append(source)
+    return originals
 
 
 def words_of(source: str) -> str:

@@ -34,12 +34,14 @@ from faultlab.checks.judging import warm_up
 
 EXERCISES = sorted(path.stem for path in (ROOT / "solutions").glob("*.md"))
 CHOSEN = [name for name in EXERCISES if any(part in name for part in sys.argv[1:] or [""])]
-WRITE = """({ answers, heading }) => {
+WRITE = """async ({ answers, heading }) => {
   const notebook = jupyterapp.shell.currentWidget.content;
   for (const { id, sharedModel } of notebook.model.cells) {
     if (id in answers && answers[id] !== sharedModel.getSource()) sharedModel.setSource(answers[id]);
   }
   notebook.activeCellIndex = notebook.widgets.findIndex(({ model }) => model.id === heading);
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  notebook.node.querySelector(".fx-editor .cm-content")?.focus();
 }"""
 CLICK = """() => new Promise((resolve) => {
   const button = document.querySelector(".fx-toolbar button"), start = performance.now(), times = [];

@@ -143,7 +143,8 @@ def _is_cell(cell: object) -> bool:
             grading, structure = metadata.get("nbgrader", {}), metadata.get("faultlab", {})
             if isinstance(grading, dict) and isinstance(structure, dict):
                 names = rest.get("id"), metadata.get("id"), grading.get("grade_id"), structure.get("key")
-                return all(isinstance(text, str) for text in [*source, *(name for name in names if name is not None)])
+                lines = [source] if isinstance(source, str) else source
+                return all(isinstance(text, str) for text in [*lines, *(name for name in names if name is not None)])
     return False
 
 

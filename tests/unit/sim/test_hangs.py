@@ -2,6 +2,7 @@
 
 import linecache
 import textwrap
+import threading
 
 import pytest
 
@@ -52,6 +53,9 @@ def define(monkeypatch, request):
     for name, value in {"SUSPECT_S": 0.0, "LOCK_LOOKS": 2, "BUDGETS_S": {"no exit": 0.02, "retry": 0.02}}.items():
         monkeypatch.setattr(hangs, name, value)
     monkeypatch.setattr(limit, "LOOK_S", 0.005)
+    # A thread that another test left in a learner's code could, for all the detector knows, end these loops.
+    threads, leftovers = threading.enumerate, set(threading.enumerate()) - {threading.main_thread()}
+    monkeypatch.setattr(threading, "enumerate", lambda: [thread for thread in threads() if thread not in leftovers])
 
     def answer(body):
         source, name, names = (

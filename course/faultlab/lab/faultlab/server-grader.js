@@ -3,7 +3,7 @@
 import { post } from "./host.js";
 import { saveAssignment } from "./saving/submit.js";
 
-const POLL_MS = 60;
+const POLL_MS = 20;
 const STRESS_POLL_MS = 300;
 
 export class ServerGrader {
