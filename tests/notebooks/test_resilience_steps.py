@@ -94,7 +94,7 @@ def test_email_and_redis_need_policies_of_their_own(email, cache, expected, caps
 
 
 def test_the_counting_breaker_and_the_starters_fail(capsys):
-    run_solved("def replay", "replay(CircuitBreaker)", "replay(RateBreaker)", "def sale", "def check_payment")
+    run_solved("def replay", "replay(CircuitBreaker)", "replay(RateBreaker)", "sale = Sale", "def check_payment")
     assert marks(capsys) == "✗✓✗✗✓✓" + "✓✗✗✗✓✓" + "✗✗✓✗"
 
 
@@ -115,7 +115,7 @@ def test_the_replay_names_each_mistake_in_a_rate_breaker(old, new, expected, cap
 
 
 def sale(capsys, client, payment_threads, api_threads=20, window=10, recovery_time_s=4, **options):
-    scope = run_solved("def sale")
+    scope = run_solved("sale = Sale")
     exec(RATE_BREAKER.replace("10", str(window)), scope)
     scope["BULKHEAD"]["pools"][0]["threads"] = api_threads
     scope["sale"]("", CLIENTS[client], payment_threads, recovery_time_s, **options)
@@ -144,7 +144,7 @@ def test_a_slip_in_the_sale_gets_one_line(client, threads, capsys):
 
 
 def test_five_more_seconds_of_hang_cost_another_recovery_time(capsys):
-    exec(RATE_BREAKER + source('"Retry alone"'), run_solved("def sale"))
+    exec(RATE_BREAKER + source('"Retry alone"'), run_solved("sale = Sale"))
     output = capsys.readouterr().out
     _, lucky_s, unlucky_s = (2.5 * row.count("#") for row in re.findall("payments down.*", output))
     assert 30 < unlucky_s - lucky_s <= 35
@@ -351,7 +351,7 @@ def test_no_queue_serves_more_than_a_long_one(threads):
 def test_practice_names_the_unfinished_function_and_its_task(language, call, answer, expected, capsys):
     released = nbformat.read(ROOT / f"exercises/{language}/3.2-resilience/3.2-resilience.ipynb", 4).cells
     scope = run_solved() | {"client": CLIENTS["inside"]}
-    for text in (answer, f"def {call.partition('(')[0]}("):
+    for text in (answer, "sale = Sale" if call.startswith("sale") else f"def {call.partition('(')[0]}("):
         exec(next(one.source for one in released if text in one.source), scope)
     capsys.readouterr()
     exec(f"{RATE_BREAKER}\n{call}", scope)
@@ -363,7 +363,7 @@ def test_practice_names_the_unfinished_function_and_its_task(language, call, ans
 def test_the_sale_names_an_answer_whose_cell_hasnt_run(language, name, capsys):
     released = nbformat.read(ROOT / f"exercises/{language}/3.2-resilience/3.2-resilience.ipynb", 4).cells
     scope = run_solved()
-    exec(RATE_BREAKER + next(one.source for one in released if "def sale(" in one.source), scope)
+    exec(RATE_BREAKER + next(one.source for one in released if "sale = Sale" in one.source), scope)
     del scope[name]
     scope["sale"]("", CLIENTS["inside"])
     assert re.fullmatch(rf"✗ .* {name} \(.*\n", capsys.readouterr().out)
