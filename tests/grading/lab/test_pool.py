@@ -100,9 +100,11 @@ def edited(job, rng):
 @pytest.mark.sandbox
 @pytest.mark.parametrize("seed", range(examples(2)))
 def test_after_any_edit_the_result_is_that_of_a_fresh_grader(judges, seed):
-    job, rng = job_with(), random.Random(seed)
+    # With a wrong answer in a file, both the file and the language show in the verdicts.
+    job = start = replace(job_with("from mine import *"), files={"mine.py": WRONG.encode()})
+    rng = random.Random(seed)
     for _edit in range(12):
-        job = edited(job if rng.random() < 0.7 else job_with(), rng)  # or else a broken cell would hide later edits
+        job = edited(job if rng.random() < 0.7 else start, rng)  # or else a broken cell would hide later edits
         step = rng.sample([cell.grade_id for cell in job.cells if cell.grade_id], 2)
         assert summary(judges.run(job, step)) == summary(job.run())
 
