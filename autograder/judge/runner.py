@@ -246,7 +246,7 @@ class _CellRunner:
     def run(self, position: int, source: str) -> list[dict[str, Any]]:
         """Run a learner's cell and return its outputs. Raises SubjectLost after `restarts_max` restarts."""
         self.sources[position] = source
-        self.memo.clear()  # the code that it describes is about to change
+        self.memo.clear()  # this cell may change the code behind the cached results
         if self.left_s <= 0:
             self.has_seen_hang = True
             self.judgement.skipped[position] = _("the submission ran out of time")
@@ -536,7 +536,7 @@ def _judge_check(
     if verdict.status == NOT_HERE and task in postgres.TOPICS:
         runner.unavailable[task] = verdict.message
     runner.has_seen_hang |= verdict.lost or verdict.cause == TOO_SLOW or any(each.has_hung for each in subjects)
-    # A call that's still running could answer during the next check, or hold a lock that it needs.
+    # A call that's still running could answer during the next check, or block it by holding a lock.
     if verdict.lost and (subject.is_busy or not subject.has_stopped_call):
         runner.drop()
     return verdict

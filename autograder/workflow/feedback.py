@@ -5,7 +5,7 @@
    (`grades/released.py`). A private exchange delivers only to its owner, so nothing is held back there.
 3. A page is outdated if the grade's fingerprint has changed since. `refresh` replaces it, unless it's waiting for a
    release: grading one student's work mustn't change the page of another, whose marks are being revised.
-4. A page that we didn't deliver, such as one from Formgrader, has no stored fingerprint. If the exchange can't carry
+4. A page from another tool, such as Formgrader, has no stored fingerprint. If the exchange can't carry
    it anyway, it's kept while its own stamp matches the grade.
 """
 

@@ -35,7 +35,7 @@ def read(
 
 
 def with_related(course: Course, assignment: str, verified: Iterable[str] = ()) -> ClassGrades:
-    """Return an assignment's grades, along with those of any others that it shares free late days with.
+    """Return an assignment's grades, and those of any assignments that share its free late days.
 
     `verified` names students that `grading_state.current_records` has just found, so their files aren't read again."""
     pairs = {(assignment, student) for student in verified}

@@ -3,7 +3,7 @@
 Time alone can't tell an endless loop from a slow one, so a call is stopped early only on other evidence:
 
 - A loop keeps returning to the same state (`loop_state.py`), and no other thread could change that state.
-- A loop has no exit, or retries without end (`loops.py`), and has used its `BUDGETS_S` of CPU time.
+- A loop has no exit, or retries forever (`loops.py`), and has used its `BUDGETS_S` of CPU time.
 - The call waits for a lock that no other thread could release.
 
 The watchdog's samples of the stack find the suspects, so code that returns promptly pays nothing. `sys.monitoring` then

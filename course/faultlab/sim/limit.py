@@ -259,7 +259,7 @@ class _Monitor:
                 self._active.set()
             if not ticks.NEEDED and self._thread is None:
                 thread = threading.Thread(target=self._poll_forever, daemon=True, name="handler watchdog")
-                with suppress(RuntimeError):  # no thread is available, so the next call tries again
+                with suppress(RuntimeError):  # no thread is available, so the next call retries
                     thread.start()
                     self._thread = thread
 

@@ -34,7 +34,7 @@ def capture(frame: FrameType, names: frozenset[str]) -> Hashable | None:
 
 
 class _Walk:
-    """A namespace contributes only the entries that the loop, or a function that it can reach, mentions by name."""
+    """A namespace contributes only the entries that the loop, or a function reachable from it, mentions by name."""
 
     def __init__(self, frame: FrameType, names: frozenset[str]) -> None:
         mangled = (name for name in frame.f_code.co_names if "__" in name[1:-2])

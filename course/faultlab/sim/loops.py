@@ -16,7 +16,7 @@ _HARMLESS = PURE | _OUTPUTS | {"bytearray", "bytes", "dict", "float", "int", "li
 _SCOPES = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda, ast.ClassDef)
 
 type Kind = Literal[
-    "no exit",  # only an exception that it doesn't handle can end it
+    "no exit",  # only an unhandled exception can end it
     "retry",  # `while True` around a `try` that swallows exceptions
     "conditional",  # any other `while`, or a `for` over `itertools.count`
     "driven",  # an iterator or a consumer decides when it ends, and we can't see their state
@@ -76,7 +76,7 @@ def _find(parent: ast.AST, is_nested: bool = False, is_in_try: bool = False) -> 
 
 
 def _can_leave(block: ast.Try) -> bool:
-    """Whether the code seems to expect an exception that it then recovers from, such as StopIteration."""
+    """Whether the code seems to catch an expected exception, such as StopIteration."""
     caught = _identifiers(*(handler.type for handler in block.handlers if handler.type))
     return bool(caught - {"BaseException", "Exception"})
 

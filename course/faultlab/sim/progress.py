@@ -20,7 +20,7 @@ _is_silenced = ContextVar("is_silenced", default=False)
 
 
 def status_line() -> Draw | None:
-    """Return a new line, or None if nobody is watching, as with a pipe or a notebook that a script runs."""
+    """Return a new line, or None if no one is watching, as with a pipe or a notebook that a script runs."""
     if type(sys.stdout).__module__.startswith(("ipykernel", "pyodide_kernel")):
         kernel = getattr(import_module("IPython").get_ipython(), "kernel", None)
         return _NotebookLine() if getattr(kernel, "_allow_stdin", True) else None

@@ -210,7 +210,7 @@ class _Book:
         self.begun = self._next_memory_check = time.monotonic()
         self._left_s = countdown(self.bounds.seconds_max)
         self._initial_memory_mib = memory_mib()
-        self.position: Callable[[], tuple[int, str]] = lambda: (0, "")  # the states so far, and where the search is
+        self.position: Callable[[], tuple[int, str]] = lambda: (0, "")  # the state count, and a description
         self._held: dict[tuple[State, int], int] = {}
         # By name: why a predicate was first inconclusive, and the properties that can't be proved because of it.
         self._doubts: dict[str, str] = {}

@@ -199,7 +199,7 @@ class Column:
         return True
 
     def _positions(self, entries: set[Entry]) -> list[int]:
-        """Find some entries. They're usually the latest ones, so the search starts from the end."""
+        """Find some entries. They're usually the latest ones, so scan from the end."""
         if not entries:
             return []
         matches = map(entries.__contains__, reversed(self._entries))

@@ -1,6 +1,6 @@
 """The successive values of a large field, such as a log, stored as edits so that a trace doesn't hold a copy per event.
 
-A `Version` never changes, and never leaves the simulator: a trace hands out the value that it stands for.
+A `Version` never changes, and never leaves the simulator: a trace returns the reconstructed value.
 """
 
 from collections.abc import Callable, Iterator, Mapping

@@ -60,7 +60,7 @@ class Payment:
         return "paid"
 
     def call(self, request: Callable[[], object]) -> object:
-        """Stands in for the breaker's own `call`, which would record a result again on every rerun."""
+        """Replaces the breaker's own `call`, which would record a result again on every rerun."""
         breaker = self.store.breaker
         ticket = self.once(breaker._let_through)
         try:

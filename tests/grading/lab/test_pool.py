@@ -111,7 +111,7 @@ def test_after_any_edit_the_result_is_that_of_a_fresh_grader(judges, seed):
 
 @pytest.fixture
 def click(monkeypatch):
-    """Runs a job on one judge, and returns the positions of the tests that it had to judge."""
+    """Runs a job on one judge, and returns the positions of the tests that weren't reused."""
     monkeypatch.setattr(pool, "usable_cores", lambda: 1)
     judges, judge, positions = pool.JudgePool(), ahead.runner._judge_test, set()
 

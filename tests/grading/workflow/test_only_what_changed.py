@@ -121,7 +121,7 @@ def test_queries_dont_grow_with_the_class(monkeypatch):
         queries, statements = Mock(wraps=gradebook.read_gradebook), []
         with monkeypatch.context() as patch:
             patch.setattr(gradebook, "read_gradebook", queries)
-            patch.setattr(files, "fingerprint", None)  # nobody has two versions to compare
+            patch.setattr(files, "fingerprint", None)  # no student has two versions to compare
             event.listen(Engine, "before_execute", listener := lambda *_arguments: statements.append(1))
             try:
                 faultlab("grade", "counter")

@@ -258,7 +258,7 @@ class Servant:
         return answer
 
     def _watched(self, message: Message) -> Message:
-        """Carry out a call. One that was stopped has no result, even if it caught the exception and returned."""
+        """Execute a call. One that was stopped has no result, even if it caught the exception and returned."""
         # The judge keeps the time, since a call may wait for it in a callback.
         watchdog = self._watchdogs[message["id"]] = Watchdog(lambda: 1, math.inf, math.inf, _Stopped)
         watchdog.limit_s = message.get("limit_s", math.inf)
