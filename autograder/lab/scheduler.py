@@ -9,7 +9,7 @@ from autograder.judge.ahead import CellRuns, EarlyVerdict, Results
 from autograder.judge.job import Settings
 from autograder.judge.runner import Cell
 from faultlab.checks.exercises import TOPICS
-from faultlab.checks.judging import custom, find, warm_up
+from faultlab.checks.judging import WRONG, custom, find, warm_up
 from faultlab.checks.judging.test_cells import NotATest, parse_test
 
 LOCAL = 0  # the number of the judge in this process, which is the only one with the checks' servers running
@@ -86,6 +86,9 @@ class Scheduler:
 
     def record(self, item: Item, early: EarlyVerdict) -> None:
         with self._changed:
+            if early.verdict.status == WRONG and item.grade_id in self._first:
+                # The learner has a failure to read, so more examples would only delay the other results.
+                self._waiting = [waiting for waiting in self._waiting if not waiting.examples_only]
             if not early.is_final:
                 self._first_hang = min(self._first_hang, item.position)
             elif not item.examples_only:

@@ -1,6 +1,6 @@
 """The time from clicking Check and grade to its results, in Chromium, after each of the edits in `edits.py`.
 
-make bench BENCH=button            every exercise, which takes about half an hour
+make bench BENCH=button            every exercise, which takes about an hour
 make bench BENCH="button 3.2 3.6"  those whose names contain one of these
 
 The peer is stock nbgrader's route from the solved notebook to its feedback page: submit, collect, autograde, and
@@ -13,6 +13,7 @@ from __future__ import annotations
 import shutil
 import sys
 import time
+from collections.abc import Iterable
 from contextlib import closing
 from dataclasses import replace
 from statistics import median
@@ -67,34 +68,40 @@ class Waits(NamedTuple):
     recorded: float
 
 
-def click_after(edit: Edit, page) -> Waits:
-    page.evaluate(WRITE, edit._asdict())
-    # A learner takes minutes to write an answer, so the course has finished starting by the first click.
+def wait_for_idle() -> None:
     deadline = time.monotonic() + 90
     while psutil.cpu_percent(interval=0.7) > 20:
         assert time.monotonic() < deadline, "The CPU never went idle. Either the page or another program is busy."
+
+
+def click_after(edit: Edit, page) -> Waits:
+    page.evaluate(WRITE, edit._asdict())
+    wait_for_idle()  # a learner takes minutes to write an answer, so the course has started by the first click
     waits = Waits(*page.evaluate(CLICK))
     print(*(f"{seconds:6.2f}" for seconds in waits), "", edit.title, flush=True)
     return waits
 
 
-def seconds_of_checks(exercise: Exercise, edit: Edit) -> dict[str, float]:
-    """For the edited cell and each one below it, how long the checks from there down take on one judge."""
+def seconds_of_checks(exercise: Exercise, edit: Edit) -> float:
+    """How long the checks from the edited cell down take on one judge."""
     code = [cell for cell in exercise.source.cells if cell.cell_type == "code"]
     cells = [
         replace(judged, source=edit.answers.get(cell.id, cell.source))
         for cell, judged in zip(code, cells_of(exercise.source), strict=True)
     ]
     below = range([cell.id for cell in code].index(edit.cell), len(cells))
+    wait_for_idle()
     with closing(EarlyJudge(Job(cells, {}, "en", "", SETTINGS))) as judge:
-        seconds = {position: judge.judge(position).seconds for position in below if cells[position].grade_id}
-    return {code[start].id: sum(seconds.get(position, 0) for position in range(start, len(cells))) for start in below}
+        return sum(judge.judge(position).seconds for position in below if cells[position].grade_id)
 
 
-def require_proportional(what: str, waits: list[Waits], checks_s: list[float]) -> None:
-    ratios = [(wait.everything - 0.5) / seconds for wait, seconds in zip(waits, checks_s, strict=True)]
-    print("The checks from each edit down take", *(f"{seconds:.2f}" for seconds in checks_s), "s.")
-    goals.at_most(f"{what}, slowest wait for all results, less 0.5 s, over those checks' time", max(ratios), 1.2)
+def require_proportional(what: str, exercise: Exercise, edits: Iterable[Edit], page) -> list[Waits]:
+    # Each click is paired with its baseline, because a virtual machine's speed drifts.
+    pairs = [(click_after(edit, page), seconds_of_checks(exercise, edit)) for edit in edits]
+    print("The checks from each edit down take", *(f"{seconds:.2f}" for _waits, seconds in pairs), "s.")
+    worst = max((waits.everything - 0.5) / seconds for waits, seconds in pairs)
+    goals.at_most(f"{exercise.name}, {what}, slowest wait for all results, less 0.5 s, over those checks", worst, 1.2)
+    return [waits for waits, _seconds in pairs]
 
 
 @pytest.mark.parametrize("name", CHOSEN)
@@ -103,7 +110,7 @@ def test_the_button(name, learner, running_lab, token, tmp_path_factory) -> None
     for folder in ("course/en", "exercises"):
         shutil.copytree(ROOT / folder, root / folder)
     shutil.copytree(ROOT / "exercises/en" / name, root / "work" / name)
-    touch_ups, mistakes = list(exercise.touch_ups()), list(exercise.mistakes())
+    warm_up.run_setups(cell.source for cell in cells_of(exercise.source) if cell.grade_id)
     with running_lab([sys.executable, "-m", "autograder.cli", "lab"], root, tmp_path_factory.mktemp("home")) as lab:
         with learner.new_page() as page:
             page.goto(f"{lab.url}/lab/tree/work/{name}/{name}.ipynb?token={token}")
@@ -111,13 +118,8 @@ def test_the_button(name, learner, running_lab, token, tmp_path_factory) -> None
             print(f"\n{name}: seconds to the first verdict, the whole step, all results, and the recorded grade")
             in_order = [click_after(edit, page) for edit in exercise.in_order()]
             stock = stock_nbgrader.seconds_to_feedback(tmp_path_factory.mktemp("stock"), name, exercise)
-            touched = [click_after(edit, page) for edit in touch_ups]
-            wrong = [click_after(edit, page) for edit in mistakes]
-    warm_up.run_setups(cell.source for cell in cells_of(exercise.source) if cell.grade_id)
-    wrong_s = [seconds_of_checks(exercise, edit)[edit.cell] for edit in mistakes]
-    correct_s = seconds_of_checks(exercise, touch_ups[0])
-    require_proportional(f"{name}, correct", touched, [correct_s[edit.cell] for edit in touch_ups])
-    require_proportional(f"{name}, wrong", wrong, wrong_s)
+            require_proportional("correct", exercise, exercise.touch_ups(), page)
+            wrong = require_proportional("wrong", exercise, exercise.mistakes(), page)
     peer_s = median(stock)
     print(f"Stock nbgrader takes {peer_s:.1f} s ({min(stock):.1f} to {max(stock):.1f} s).")
     for what, waits in (("in order", in_order), ("wrong", wrong)):

@@ -46,7 +46,7 @@ OUTPUTS = {
     "Read your own writes": "404 ✗ went backward 4 s B shows 67% 5 s C shows 33% ✗",
     "A slow worker": "C 200 0 597 s",
     "A broken worker": "C 90 90 ",
-    "two choices": "4.1 s Compare 2: mean wait 1.9 s Compare 20: mean wait 8.5 s",
+    "two choices": "3.0 s Compare 2: mean wait 1.7 s Compare 20: mean wait 6.4 s",
 }
 # Each task's steps, last to first: the step's checks, and the edits that take its work out of the reference.
 STEPS = {

@@ -28,6 +28,7 @@ const ASSESSED_KEY = "faultlab_self_assessment";
 // In a narrower panel, the file browser leaves too little room for a step beside its results.
 const ROOMY_PX = 1100;
 const REDRAW_MS = 120;
+const GRADING_REDRAW_MS = 500;
 // Editing reloads the results at most this often, which also keeps the grader warm.
 const REFRESH_MS = 60_000;
 const CLASS_POLL_MS = 30_000;
@@ -328,6 +329,11 @@ class Exercise {
 
   #drawSoon(delayMs = REDRAW_MS) { this.#timer ??= setTimeout(() => this.draw(), delayMs); }
 
+  #drawNext() {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.draw());
+  }
+
   async refresh() {
     if (this.job) return;
     this.#refreshedAt = Date.now();
@@ -402,13 +408,16 @@ class Exercise {
     this.draw();
     try {
       this.outcome = await run(({ phase, check, result, examplesOnly }) => {
-        if (check) job[examplesOnly ? "examples" : "results"][check] = result;
-        else job.phase = phase;
-        const has = (checks) => checks.some(({ id }) => id === check);
-        const ends = ({ checks }) => has(checks) && checks.every(({ id }) => job.results[id]);
-        // A full redraw takes CPU from the grader, so it waits until there's a whole task to show, or the current step.
-        if (has(this.currentChecks) || this.tasks.some(ends)) this.#drawSoon(0);
-        else this.sidebar.drawProgress();
+        if (!check) {
+          job.phase = phase;
+          this.sidebar.drawProgress();
+          return;
+        }
+        job[examplesOnly ? "examples" : "results"][check] = result;
+        // Drawing takes CPU from the grader, so only the current step's results and the last one are urgent.
+        const isCurrent = this.currentChecks.some(({ id }) => id === check);
+        if (isCurrent || this.checks.every(({ id }) => job.results[id])) this.#drawNext();
+        else this.#drawSoon(GRADING_REDRAW_MS);
       });
       await this.#load();
     } catch (error) {
