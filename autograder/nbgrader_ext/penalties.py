@@ -47,21 +47,25 @@ def require_valid_syllabus(exporter: Any) -> None:
         raise NbGraderException(str(error)) from None
 
 
-class LatePolicy(LateSubmissionPlugin):
-    """Applies the `[late]` table of `course.toml`. Without that table, nbgrader's `penalty_method` applies."""
+def _by_policy(
+    rules: syllabus.Syllabus, score: float, timestamp: datetime.datetime, late_by: datetime.timedelta, free_days: int
+) -> float:
+    assert rules.late
+    days = calendar.between(timestamp - late_by, timestamp, rules.timezone).days_started
+    return rules.late.penalty(score, late_by.total_seconds(), days - free_days)
 
-    def late_submission_penalty(self, student_id: str, score: float, total_seconds_late: float) -> float | None:
-        rules = syllabus.load(_root(self.config) / syllabus.FILE)
-        if not rules.late:
-            return super().late_submission_penalty(student_id, score, total_seconds_late)
-        days_late = None  # nbgrader passes only seconds, so look up the dates to count calendar days
-        if isinstance(self.parent, AssignLatePenalties):
-            submission = self.parent.gradebook.find_submission(self.parent.assignment_id, student_id)
-            days_late = calendar.between(submission.duedate, submission.timestamp, rules.timezone).days_started
-            if rules._free_days:
-                grade = grades.of_student(self.config, self.parent.db_url, self.parent.assignment_id, student_id)
-                days_late -= grade.late.free_days if grade else 0
-        return rules.late.penalty(score, total_seconds_late, days_late)
+
+class LatePolicy(LateSubmissionPlugin):
+    """Applies the `[late]` table of `course.toml` for `AssignPenalties`, its parent."""
+
+    def late_submission_penalty(self, student_id: str, score: float, total_seconds_late: float) -> float:
+        step, free_days = self.parent, 0
+        # nbgrader passes only seconds, so look up the dates to count calendar days.
+        sent = step.gradebook.find_submission(step.assignment_id, student_id)
+        if step._syllabus._free_days:
+            grade = grades.of_student(self.config, step.db_url, step.assignment_id, student_id)
+            free_days = grade.late.free_days if grade else 0
+        return _by_policy(step._syllabus, score, sent.timestamp, sent.timestamp - sent.duedate, free_days)
 
 
 class AssignPenalties(AssignLatePenalties):
@@ -129,9 +133,7 @@ def _penalties(
     penalties = {}
     for notebook, time in late.items():
         if rules.late and notebook.timestamp:
-            span = calendar.between(notebook.timestamp - time, notebook.timestamp, rules.timezone)
-            days = span.days_started - free_days.get(notebook.student, 0)
-            penalty = rules.late.penalty(notebook.score, time.total_seconds(), days)
+            penalty = _by_policy(rules, notebook.score, notebook.timestamp, time, free_days.get(notebook.student, 0))
         else:
             step.student_id, step.notebook_id = notebook.student, notebook.name
             step.init_plugin()
