@@ -5,6 +5,7 @@ built-in check's verdict depends on those only after a hang. `assemble` is the o
 results that it's given, and judges everything else itself.
 """
 
+from collections.abc import Callable
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -12,7 +13,7 @@ from typing import NamedTuple
 from autograder.judge import postgres, runner
 from autograder.judge.job import Job, Judged, fewer_collections, versions
 from autograder.judge.private import Private
-from autograder.judge.runner import Cell, CellRun, Judgement
+from autograder.judge.runner import Cell, CellRun, Judgement, Worker
 from autograder.sandbox import fair_time
 from faultlab.checks.judging import GRADER_ERROR, Verdict
 from faultlab.checks.judging.reuse import is_repeatable
@@ -29,6 +30,13 @@ class EarlyVerdict(NamedTuple):
     is_final: bool  # False if judging in order might give another verdict
 
 
+class HeadStart(NamedTuple):
+    """A worker that has already run a job's first cells, and their results."""
+
+    worker: Worker
+    runs: CellRuns
+
+
 @dataclass
 class Results:
     """What's known about a job's cells. `verdicts` is keyed by position."""
@@ -38,6 +46,10 @@ class Results:
 
     def __or__(self, other: Results) -> Results:
         return Results(self.runs | other.runs, self.verdicts | other.verdicts)
+
+    @property
+    def end(self) -> int:
+        return max([*(position for position, _source in self.runs), *self.verdicts], default=-1) + 1
 
     def above(self, end: int) -> Results:
         runs = {(position, source): run for (position, source), run in self.runs.items() if position < end}
@@ -52,6 +64,13 @@ class _ReusingRunner(runner._CellRunner):
         super().__init__(start, job.settings.limits, Judgement(), HASH_SEEDS)
         self.sandbox_name: str = start.box_name
         self._job, self._known = job, known
+
+    def continue_from(self, head_start: HeadStart) -> None:
+        self.drop()
+        self._known.runs |= head_start.runs
+        for position, source in head_start.runs:
+            self.run(position, source)  # without a worker, this only records the known result
+        self._worker = head_start.worker
 
     def execute(self, position: int, source: str) -> CellRun:
         if (position, source) in self._known.runs:
@@ -86,8 +105,8 @@ class _ReusingRunner(runner._CellRunner):
 class EarlyJudge:
     """Judges a job's test cells in any order. Going back past one of the learner's cells takes a new sandbox."""
 
-    def __init__(self, job: Job) -> None:
-        self._job = job
+    def __init__(self, job: Job, find_head_start: Callable[[Job, int], HeadStart | None] | None = None) -> None:
+        self._job, self._find_head_start = job, find_head_start
         self._known = Results()
         self._runner = _ReusingRunner(job, self._known)
         self._context = ExitStack()
@@ -115,6 +134,9 @@ class EarlyJudge:
             self.cell_runs()  # no other judge may get this far
             self._runner.drop()
             self._runner = _ReusingRunner(self._job, self._known)
+        is_new = not self._runner.sources
+        if is_new and self._find_head_start and (head_start := self._find_head_start(self._job, position)):
+            self._runner.continue_from(head_start)
         for earlier in self._unrun_cells(position):
             with suppress(SubjectLost):  # the worker keeps crashing, which the check will report
                 self._runner.run(earlier, self._job.cells[earlier].source)

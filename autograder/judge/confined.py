@@ -15,6 +15,8 @@ from typing import Any
 
 from autograder import sandbox
 from autograder.judge.runner import CellRun, WorkerFailed
+from autograder.sandbox import watch
+from autograder.sandbox.process import LAUNCH_TIMEOUT_S
 from faultlab.checks.judging.results.hangs import with_place
 from faultlab.checks.judging.subject import SubjectLost
 from faultlab.i18n import N_, _, ngettext
@@ -93,6 +95,20 @@ class ConfinedWorker:
     @property
     def received_bytes(self) -> int:
         return self._process.received_bytes
+
+    def warm_up(self) -> int:
+        """Start the threads that running any cell needs, and return the number of tasks with those."""
+        sandbox.run_cell(self._process, "warm-up", "", LAUNCH_TIMEOUT_S)
+        return self.count_tasks()
+
+    def count_tasks(self) -> int:
+        return watch.usage(self._process._popen.pid).tasks
+
+    def park(self) -> None:
+        self._process._park()
+
+    def resume(self) -> bool:
+        return self._process._resume()
 
     def close(self) -> None:
         self._process.kill()

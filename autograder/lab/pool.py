@@ -8,6 +8,7 @@ import threading
 import time
 from collections.abc import Callable, Collection, Sequence
 from contextlib import closing, suppress
+from dataclasses import replace
 
 from autograder.batch.process import END_S
 from autograder.judge import ahead, progress
@@ -15,8 +16,9 @@ from autograder.judge.cores import usable_cores
 from autograder.judge.job import Job, Judged, Settings
 from autograder.judge.runner import Cell
 from autograder.lab.history import History
-from autograder.lab.remote_judge import RemoteJudge, start_spares
+from autograder.lab.remote_judge import RemoteJudge
 from autograder.lab.scheduler import LOCAL, Scheduler, items_of
+from autograder.lab.standby import Standby
 from faultlab.checks.judging import custom
 
 JUDGES_MAX = 8  # an exercise has only about this many slow parts, so more judges would just take memory
@@ -26,11 +28,12 @@ class JudgePool:
     def __init__(self) -> None:
         self._remotes: list[RemoteJudge] = []
         self._history = History()
-        self._expected: tuple[Settings, dict[str, bytes]] | None = None  # the next job's likely settings and files
+        self._standby = Standby()
+        self._top: Job | None = None  # how the next job will probably begin
 
     def warm_up(self, settings: Settings, test_sources: Sequence[str]) -> None:
         """Start any missing judges, and have them all load these checks. This doesn't wait for them."""
-        self._expected = (settings, {})
+        self._top = Job([], {}, "en", "", settings)
         items = items_of([Cell(source, "") for source in test_sources], settings)
         self._start_judges(len(items))
         for remote in self._remotes:
@@ -39,17 +42,19 @@ class JudgePool:
     def run(self, job: Job, first: Collection[str] = ()) -> Judged:
         """Do what `job.run()` does, but begin with the test cells whose grade IDs are in `first`."""
         started_s = time.monotonic()
-        self._expected = (job.settings, job.files)
         custom.load(job.settings.checks)  # this also unloads any that have been deleted
         items = items_of(job.cells, job.settings)
         if not items:
+            self._top = replace(job, cells=[])
             return job.run()
         known = self._history.still_valid_for(job)
+        if not self._top or known.end <= items[-1].position:  # or else nothing that's checked has changed
+            self._top = replace(job, cells=job.cells[: known.end])
         scheduler = Scheduler([item for item in items if item.position not in known.verdicts], first)
-        with closing(ahead.EarlyJudge(job)) as local:
+        with closing(ahead.EarlyJudge(job, self._standby.take)) as local:
             self._start_judges(len(items))
             for number, remote in enumerate(self._remotes, LOCAL + 1):
-                _in_background(_work_remotely, scheduler, number, remote, job)
+                _in_background(_work_remotely, scheduler, number, remote, job, self._top)
             for item in items:
                 if item.position in known.verdicts:
                     progress.report(item.grade_id, known.verdicts[item.position].verdict)
@@ -61,11 +66,12 @@ class JudgePool:
 
     def start_spares(self) -> None:
         """Start this judge's sandboxes for the next job. The other judges do that on their own."""
-        if self._expected:
-            start_spares(*self._expected)
+        if self._top:
+            self._standby.prepare(self._top)
 
     def close(self) -> None:
         """Stop the other judges and their sandboxes, even in the middle of a job."""
+        self._standby.close()
         while self._remotes:
             self._remotes.pop().process.stop(grace_s=END_S)
 
@@ -86,8 +92,8 @@ def _in_background(function: Callable[..., None], *args: object) -> None:
     threading.Thread(target=contextvars.copy_context().run, args=(function, *args), daemon=True).start()
 
 
-def _work_remotely(scheduler: Scheduler, number: int, remote: RemoteJudge, job: Job) -> None:
-    with remote.lock, suppress(ConnectionError), closing(remote.open(job)):
+def _work_remotely(scheduler: Scheduler, number: int, remote: RemoteJudge, job: Job, top: Job) -> None:
+    with remote.lock, suppress(ConnectionError), closing(remote.open(job, top)):
         _work(scheduler, number, remote)
 
 

@@ -3,20 +3,20 @@
 import gc
 import sys
 import threading
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import closing, suppress
 from typing import Self, cast
 
 from autograder.batch import process, shutdown
 from autograder.judge.ahead import CellRuns, EarlyJudge, EarlyVerdict
 from autograder.judge.job import Job, Settings, fewer_collections
+from autograder.lab.standby import Standby
 from autograder.sandbox import NoSandbox
 from faultlab.checks.judging import Check, find
 from faultlab.checks.judging.test_cells import NotATest, parse_test
 from faultlab.live.child import Parent, PythonChild
 
 MAIN = "import sys; sys.path[:] = sys.argv[1:]; from autograder.lab.remote_judge import serve; serve()"
-SPARES = 2  # one sandbox for the learner's step, and one for going back to the tasks above it
 
 
 def load_checks(test_sources: Sequence[str]) -> None:
@@ -41,12 +41,6 @@ def _load_cases(check: Check) -> None:
                 check.parse("\n".join(map(str, case)))
 
 
-def start_spares(settings: Settings, files: Mapping[str, bytes]) -> None:
-    """Start this process's sandboxes for the next click, assuming that it has these settings and file sizes."""
-    with suppress(NoSandbox):
-        settings.starter(files)._start_spares(SPARES)
-
-
 class RemoteJudge:
     """Hold `lock` while using it. Its requests raise ConnectionError once the process has exited."""
 
@@ -58,8 +52,9 @@ class RemoteJudge:
         with self.lock, suppress(ConnectionError):
             self.process.call((settings, test_sources))
 
-    def open(self, job: Job) -> Self:
-        self.process.call(job)
+    def open(self, job: Job, top: Job) -> Self:
+        """`top` is for `Standby.prepare`, once the job is closed."""
+        self.process.call((job, top))
         return self
 
     def judge(self, position: int, hidden: bool) -> EarlyVerdict:
@@ -75,23 +70,23 @@ class RemoteJudge:
 def serve() -> None:
     shutdown.exit_on_sigterm()
     parent = Parent(on_disconnect=process._shut_down)
-    while True:
-        match parent.receive():
-            case Job() as job:
-                _serve_job(parent, job)
-                settings, files = job.settings, job.files
-            case (Settings() as settings, test_sources):
-                with fewer_collections(), suppress(NoSandbox):
-                    settings.starter()
-                    load_checks(test_sources)
-                gc.freeze()
-                files = {}
-        parent.respond(None)
-        start_spares(settings, files)
+    with closing(Standby()) as standby:
+        while True:
+            match parent.receive():
+                case (Job() as job, top):
+                    _serve_job(parent, job, standby)
+                case (Settings() as settings, test_sources):
+                    with fewer_collections(), suppress(NoSandbox):
+                        settings.starter()
+                        load_checks(test_sources)
+                    gc.freeze()
+                    top = Job([], {}, "en", "", settings)
+            parent.respond(None)
+            standby.prepare(top)
 
 
-def _serve_job(parent: Parent, job: Job) -> None:
-    with closing(EarlyJudge(job)) as judge:
+def _serve_job(parent: Parent, job: Job, standby: Standby) -> None:
+    with closing(EarlyJudge(job, standby.take)) as judge:
         parent.respond(None)
         while (request := parent.receive()) != "close":
             parent.respond(judge.cell_runs() if request == "cell_runs" else judge.judge(*request))

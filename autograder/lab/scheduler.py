@@ -77,12 +77,11 @@ class Scheduler:
             return item
 
     def _rank(self, item: Item, judge: int) -> tuple[int, ...]:
-        """After the learner's step, avoid what repeats work: going back, and joining another judge's block."""
-        own_block = self._blocks.get(judge, 0)
-        is_joining = item.block != own_block and item.block in self._blocks.values() and item.pool not in self._owners
+        """After the learner's step, follow the notebook's order, because going back takes a new sandbox."""
+        is_behind = item.block < self._blocks.get(judge, 0)
         is_in_step = item.grade_id in self._first
         is_urgent = is_in_step and item.needs_server  # the other judges can take the rest of the step meanwhile
-        return not is_in_step, item.block < own_block, not item.examples_only, not is_urgent, is_joining, item.position
+        return not is_in_step, is_behind, not item.examples_only, not is_urgent, item.position
 
     def record(self, item: Item, early: EarlyVerdict) -> None:
         with self._changed:

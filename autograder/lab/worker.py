@@ -106,7 +106,8 @@ def main() -> None:
             errors.keep(error, course.log)
             channel.send(end="failed", message=errors.of(error, course.database))
         if channel.is_idle:
-            POOL.start_spares()
+            with channel.interruptible():
+                POOL.start_spares()
 
 
 if __name__ == "__main__":

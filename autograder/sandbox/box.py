@@ -99,12 +99,16 @@ class Sandbox:
         spare = self._spares.take(limits) if hash_seed == HASH_SEED else None
         return spare or self._new_worker(limits, hash_seed)
 
-    def _start_spares(self, count: int, limits: Limits) -> None:
-        """Have this many workers ready for `start_worker`, which is also what reports any failure to start one."""
+    def _start_spares(self, count: int, limits: Limits) -> bool:
+        """Have this many workers ready for `start_worker`, which is also what reports any failure to start one.
+
+        Returns whether this kind of sandbox can be started ahead of time."""
         # A limit that includes the user's other tasks would be stale by the time a spare is used.
-        if self._has_own_uid or self._has_own_task_count:
-            with contextlib.suppress(ProcessEnded, OSError, RuntimeError):
-                self._spares.fill(count, limits, self._new_worker)
+        if not (self._has_own_uid or self._has_own_task_count):
+            return False
+        with contextlib.suppress(ProcessEnded, OSError, RuntimeError):
+            self._spares.fill(count, limits, self._new_worker)
+        return True
 
     def _new_worker(self, limits: Limits, hash_seed: str = HASH_SEED) -> SandboxedProcess:
         self._workers += 1

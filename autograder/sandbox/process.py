@@ -49,6 +49,7 @@ LAUNCH_TIMEOUT_S = 20.0
 # How long the end of the last process is waited for. Processes that are killed need processor time to go.
 END_TIMEOUT_S = 60.0
 WATCH_INTERVAL_S = 0.05
+PARKED_INTERVAL_S = 1.0
 # A value nested 40 deep, which is the most that a servant sends, is three JSON levels a step at most.
 JSON_DEPTH_MAX = 200
 
@@ -210,11 +211,11 @@ class SandboxedProcess:
         self.kill()
 
     def _park(self) -> None:
-        """Stop watching a worker that hasn't been sent any code, so that it costs no CPU time until `_resume`."""
+        """Stop the clock of a worker that has nothing to do, and watch it less often, until `_resume`."""
         self._in_use.clear()
 
     def _resume(self) -> bool:
-        """Watch the process again, with its whole time limit ahead of it. Returns whether it's still alive."""
+        """Give the process its whole time limit again. Returns whether it's still alive."""
         self._started_s = time.monotonic()
         self._in_use.set()
         return self._reason is None and self._popen.poll() is None
@@ -405,7 +406,7 @@ class SandboxedProcess:
                 self._end(*verdict)
             elif not self._in_use.is_set():
                 fair_time.METER.remove(self._popen.pid)  # or the whole wait would count as a stall
-                self._in_use.wait()
+                self._in_use.wait(PARKED_INTERVAL_S)
                 fair_time.METER.add(self._popen.pid)
         fair_time.METER.remove(self._popen.pid)
 
@@ -429,7 +430,7 @@ class SandboxedProcess:
         limits = self.limits
         if self._raw_bytes > limits.output_bytes:
             return "too much output", f"more than {limits.output_bytes} bytes on standard output and error"
-        if time.monotonic() - self._started_s > limits.wall_s:
+        if self._in_use.is_set() and time.monotonic() - self._started_s > limits.wall_s:
             return "killed: wall time", f"more than {limits.wall_s:g} s"
         used = self._usage = watch.usage(self._popen.pid)
         grouped = self.bounded_by_group and self._group is not None

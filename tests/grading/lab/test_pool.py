@@ -2,6 +2,7 @@
 
 import contextlib
 import random
+import time
 from dataclasses import replace
 
 import psutil
@@ -12,6 +13,7 @@ from autograder.judge import ahead, cores, progress
 from autograder.judge.job import Job, Settings
 from autograder.judge.runner import Cell, Limits
 from autograder.lab import pool, scheduler
+from autograder.lab.standby import Standby
 from faultlab.checks.judging import GRADER_ERROR, Verdict
 from tests.sampling import examples
 
@@ -19,6 +21,7 @@ SETTINGS = Settings(Limits(answer_s=1), 512, "", False, "", {})
 SERVICES = ("redis", "s3", "smtp")
 WRONG = "def s3_retryable(error):\n    return True"
 HANGS = "def s3_retryable(error):\n    while True:\n        pass"
+COUNTS = "runs = globals().get('runs', 0) + 1\nprint(runs)"  # shows whether a cell was skipped or repeated
 EXITS = "import os\nos._exit(1)\ndel smtp_retryable"
 
 
@@ -29,7 +32,7 @@ def job_with(change=""):
         [Cell(f'check("retry.{name}_errors", {name}_retryable)', f"{name}-{when}") for name in SERVICES]
         for when in ("before", "after")
     )
-    return Job([Cell(task.reference), *before, Cell(change), *after, Cell("print('end')")], {}, "ru", "", SETTINGS)
+    return Job([Cell(task.reference), *before, Cell(change), *after, Cell(COUNTS)], {}, "ru", "", SETTINGS)
 
 
 def summary(judged):
@@ -64,7 +67,8 @@ def test_the_verdicts_match_those_of_judging_in_order(judges, change):
     assert summary(judged) == summary(job.run())
     streamed = {grade_id: verdict for grade_id, verdict, examples_only in events if not examples_only}
     assert streamed == judged.judgement.verdicts and all(streamed.values()) == (not change)
-    assert [grade_id for grade_id, _verdict, examples_only in events if examples_only] == ["s3-after", "smtp-after"]
+    previewed = [grade_id for grade_id, _verdict, examples_only in events if examples_only]
+    assert change or previewed == ["s3-after", "smtp-after"]
     assert events[0][0] == "s3-after"
 
 
@@ -74,6 +78,7 @@ def edited(job, rng):
     mutants = [mutant.code for mutant in loading.mutants(task) if mutant.meant.endswith("_errors")]
     others = [
         "# a note",
+        COUNTS,
         "1 / 0",
         "def (",
         WRONG,
@@ -107,6 +112,7 @@ def test_after_any_edit_the_result_is_that_of_a_fresh_grader(judges, seed):
         job = edited(job if rng.random() < 0.7 else start, rng)  # or else a broken cell would hide later edits
         step = rng.sample([cell.grade_id for cell in job.cells if cell.grade_id], 2)
         assert summary(judges.run(job, step)) == summary(job.run())
+        judges.start_spares()
 
 
 @pytest.fixture
@@ -182,6 +188,58 @@ def test_early_verdicts_count_toward_the_submissions_time_limit():
     judged, lasting = ahead.assemble(job, ahead.Results(runs, verdicts))
     assert [bool(verdict) for verdict in judged.judgement.verdicts.values()] == [True] * 3 + [False] * 3
     assert sorted(lasting.verdicts) == [1, 2, 3]
+
+
+@pytest.fixture
+def standby():
+    if not SETTINGS.starter()._start_spares(0):
+        pytest.skip("this sandbox can't be started ahead of time")
+    with contextlib.closing(Standby()) as standby:
+        yield standby
+
+
+def top_of(job):
+    return replace(job, cells=job.cells[:5])
+
+
+@pytest.mark.sandbox
+def test_the_cells_above_an_edit_run_once_and_before_the_click(standby):
+    job = job_with(f"{COUNTS}\nimport time\ntime.monotonic()")
+    standby.prepare(top_of(job))
+    clicked_s = time.monotonic()
+    with contextlib.closing(ahead.EarlyJudge(job, standby.take)) as judge:
+        assert judge.judge(7).verdict
+        *_, above, below = (
+            run.outputs[0]["text"].split() for run, _seconds in judge.cell_runs().values() if run.outputs
+        )
+    assert (above[0], below) == ("1", ["2"]) and float(above[1]) < clicked_s
+    assert not standby.take(job, 7)
+
+
+@pytest.mark.sandbox
+def test_a_waiting_sandbox_is_only_for_a_test_below_the_same_cells(standby):
+    job = job_with()
+    standby.prepare(top_of(job))
+    assert not standby.take(job, 3)
+    assert not standby.take(job_with(WRONG), 7)
+    assert not standby.take(replace(job, files={"data.txt": b""}), 7)
+    standby.take(job, 5).worker.close()
+
+
+@pytest.mark.sandbox
+@pytest.mark.parametrize(
+    "change", [EXITS, "import threading\nthreading.Timer(60, print).start()"], ids=["exit", "thread"]
+)
+def test_a_sandbox_doesnt_wait_after_a_crash_or_with_code_still_running(standby, change):
+    standby.prepare(top_of(job_with(change)))
+    assert not standby.take(job_with(change), 7)
+
+
+def test_a_failure_ends_the_examples():
+    job = job_with(WRONG)
+    queue = scheduler.Scheduler(scheduler.items_of(job.cells, SETTINGS), first=["s3-after", "smtp-after"])
+    queue.record(queue.take(0), ahead.EarlyVerdict(Verdict("retry.s3_errors", "wrong"), 0, True))
+    assert not any(item.examples_only for item in iter(lambda: queue.take(0), None))
 
 
 def test_an_instructors_tests_are_judged_in_order():

@@ -27,6 +27,14 @@ def test_a_spare_is_used_once_and_is_watched_again(box):
             worker.receive(60)
 
 
+def test_a_parked_worker_has_every_limit_but_wall_time(box):
+    (spare,) = box._spares._workers
+    spare._started_s -= LIMITS.wall_s
+    spare.limits = sandbox.Limits(processes=-8)
+    spare._watcher.join(60)
+    assert spare.reason() == "killed: processes"
+
+
 def test_a_spare_that_died_is_replaced(box):
     (spare,) = box._spares._workers
     spare.kill()
