@@ -413,10 +413,14 @@ class Exercise {
           this.sidebar.drawProgress();
           return;
         }
+        const { currentChecks } = this;
+        const isFirst = !currentChecks.some(({ id }) => job.results[id] || job.examples[id]);
         job[examplesOnly ? "examples" : "results"][check] = result;
-        // Drawing takes CPU from the grader, so only the current step's results and the last one are urgent.
-        const isCurrent = this.currentChecks.some(({ id }) => id === check);
-        if (isCurrent || this.checks.every(({ id }) => job.results[id])) this.#drawNext();
+        const has = (checks) => checks.some(({ id }) => id === check);
+        const ends = (checks) => has(checks) && checks.every(({ id }) => job.results[id]);
+        // Drawing takes CPU from the grader, so most results wait for the next redraw.
+        const isNews = has(currentChecks) && (isFirst || result.status !== "right");
+        if (isNews || ends(currentChecks) || ends(this.checks)) this.#drawNext();
         else this.#drawSoon(GRADING_REDRAW_MS);
       });
       await this.#load();
