@@ -74,7 +74,7 @@ class ConfinedWorker:
 
     def run_cell(self, source: str, timeout_s: float) -> CellRun:
         try:
-            result = sandbox.run_cell(self._process, f"cell-{next(self._numbers)}", source, timeout_s)
+            result = sandbox.run_cell(self._process, str(next(self._numbers)), source, timeout_s)
         except sandbox.ProcessEnded as ended:
             return CellRun(lost=why(ended))
         error = f"{result.error['type']}: {result.error['message']}"[:500] if result.error else ""

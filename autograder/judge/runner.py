@@ -447,6 +447,10 @@ def _judge_test(cell: Cell, position: int, runner: _CellRunner, *, private: Priv
     return _explain_missing_name(worst, runner, objects)
 
 
+def first_line_of(source: str) -> str:
+    return source.strip().partition("\n")[0].strip()[:FIRST_LINE_CHARS_MAX]
+
+
 def _explain_missing_name(verdict: Verdict, runner: _CellRunner, objects: list[str]) -> Verdict:
     """If a name is undefined because an earlier cell failed, add that cell's error to the verdict's message."""
     # A verdict has no field for the name, so read it from the message.
@@ -457,7 +461,7 @@ def _explain_missing_name(verdict: Verdict, runner: _CellRunner, objects: list[s
     if position is None:
         return verdict
     error = failures[position]
-    first_line = runner.sources[position].strip().partition("\n")[0].strip()[:FIRST_LINE_CHARS_MAX]
+    first_line = first_line_of(runner.sources[position])
     sentences = [verdict.message, _("An earlier cell failed: {what}.", what=error.rstrip("."))]
     sentences.append(_("See code cell {number}, which starts with `{line}`.", number=position + 1, line=first_line))
     if error.startswith(("SyntaxError", "IndentationError")):

@@ -5,7 +5,7 @@ the submission makes exactly the same job, so they can't change a grade.
 """
 
 import contextlib
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from autograder import sandbox
@@ -13,12 +13,14 @@ from autograder.batch.local import InPlace, Judges
 from autograder.batch.run import Run
 from autograder.judge import postgres
 from autograder.judge.job import Job, Judged, versions
+from autograder.judge.runner import first_line_of
 from autograder.lab.pool import POOL
 from autograder.lab.remote_judge import load_checks
 from autograder.nbgrader_ext import own_work, pipeline
 from autograder.submissions import files, released_files, sanitize
 from autograder.workflow.course import CourseError
 from faultlab.checks.judging import warm_up as judging_warm_up
+from faultlab.i18n import _
 
 
 @dataclass
@@ -70,6 +72,17 @@ class OwnRun(Run):
                 if not notebook.metadata.faultlab.doctor.ungradable:
                     with contextlib.suppress(sandbox.NoSandbox):
                         self._judge.submit([pipeline.job_of(notebook, supporting.files, settings)])
+
+    def unfinished_cells(self) -> Iterator[str]:
+        """Describe each notebook's first cell that the grader had to stop, which may not have failed any check."""
+        for job, judged in self._judge.results[-len(self._trusted) :]:
+            if skipped := judged.judgement.skipped:
+                position = min(skipped)
+                yield _(
+                    "The cell that starts with `{line}` didn't finish: {what}.",
+                    line=first_line_of(job.cells[position].source),
+                    what=skipped[position].rstrip("."),
+                )
 
     def _judges(self, students: list[str]) -> Judges:
         self._require_sandbox([*map(self._folder, students)], needs_postgres=False)

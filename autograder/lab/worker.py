@@ -71,6 +71,7 @@ def grade(
         warnings = submit(course, name, channel, as_clicked)
         instructor.collect(course, name)
         run.grade([student], again=True, whole_class=False)
+    warnings += run.unfinished_cells()
     # These don't apply here: the sidebar shows the learner's own instructions, and says where to start.
     irrelevant = (_(sanitize.OUT_OF_DATE), _(preflight._NO_ANSWERS))
     return [warning for warning in warnings if warning not in irrelevant]

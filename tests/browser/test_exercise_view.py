@@ -832,6 +832,17 @@ def test_a_contract_plays_a_failure_and_offers_the_step_that_teaches_it(page, co
     expect(contract).to_contain_text("Late results")
 
 
+def test_the_results_stay_in_view_when_the_focus_is_in_the_sidebar(page, course):
+    write_copy(course, RESILIENCE)
+    exercise = open_copy(page, RESILIENCE)
+    open_step(exercise, "Task 2", 1)
+    until(page, SKIP_PREDICTIONS)
+    exercise.results.get_by_role("button", name="Results").click()
+    exercise.button.click()
+    expect(exercise.button).to_have_attribute("aria-disabled", "false")
+    expect(exercise.results).to_have_attribute("data-view", "results")
+
+
 def grade_contract(page, course, name, task, **sources):
     write_copy(course, name, **sources)
     page.evaluate("localStorage.setItem('faultlab-contract', true)")

@@ -119,6 +119,12 @@ def test_a_blank_notebook_scores_zero_and_a_broken_one_keeps_the_last_grade(clie
     assert client.post("results")["grade"] == before
 
 
+def test_a_hang_that_fails_no_check_is_still_reported(client, tiny):
+    assert client.grade(tiny.filled(more=["spins = 0\nwhile True:\n    spins += 1"]))["score"] == 5
+    (warning,) = client.end()["warnings"]
+    assert warning.startswith("The cell that starts with `spins = 0` didn't finish") and "line 2" in warning
+
+
 @pytest.mark.parametrize(
     ("code", "error"),
     [("return (self.n]", "SyntaxError: closing parenthesis"), ("return self.m", "AttributeError: 'Counter' object")],

@@ -306,6 +306,8 @@ class Exercise {
     this.button = button("fx-primary", { title: shortcut, onclick: () => this.start() }, label);
     // A click leaves the cursor in the editor.
     this.button.onmousedown = (event) => event.preventDefault();
+    // Otherwise, the toolbar would move the focus from the sidebar to a cell, which hides the results.
+    this.button.addEventListener("click", (event) => this.sidebar.node.matches(":focus-within") && event.stopPropagation());
     // The toolbar moves its last items into a popup when it's narrow.
     const node = h("div.fx-toolbar", {}, this.button);
     this.panel.toolbar.insertItem(0, "faultlab-grade", new jupyter.Widget({ node }));
