@@ -14,7 +14,7 @@ from tests.browser.conftest import TOKEN, running
 
 pytestmark = [pytest.mark.slow, pytest.mark.sandbox]
 ME = grading_state.id_or_username(None)
-STUCK = "import time\ntime.sleep(600)"
+STUCK = "import time\ntime.sleep(300)"  # within the time limit, or the grader would stop it immediately
 
 
 def eventually(condition):
