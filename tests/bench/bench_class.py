@@ -13,6 +13,7 @@ import tempfile
 import uuid
 from contextlib import closing
 from pathlib import Path
+from statistics import median
 
 import goals
 from cost import measure
@@ -21,6 +22,7 @@ from faultlab.authoring.build import ROOT
 
 NAME = "rate-limiter"
 SMALL, BIG = 40, 2000
+ROUNDS = 5  # the classes alternate, because a virtual machine's speed drifts
 LATE = "2026-03-04 09:00"
 SYLLABUS = f"""
 use = ["{NAME}"]
@@ -73,20 +75,17 @@ def copy_grade(grading: Path, source: str, students: list[str]) -> None:
                 shutil.copytree(grading / step / source, grading / step / student, copy_function=shutil.copyfile)
 
 
-def time_class(base: Path, size: int) -> dict[str, float]:
+def import_class(base: Path, size: int) -> tuple[Path, float]:
+    """Return a graded class's folder, and the time to import its late times over the time to import its work."""
     root = shutil.copytree(base, base.with_name(f"{size} students"))
     students = [f"s{number:04}" for number in range(size)]
     late = students[::5]
-    times = {"import": import_work(root, students)}
+    work_s = import_work(root, students)
     copy_grade(root / "grading", "late", late)
     copy_grade(root / "grading", "punctual", sorted(set(students) - set(late)))
     with closing(sqlite3.connect(root / "grading/gradebook.db")) as database, database:  # for the import to fill in
         database.execute("UPDATE submitted_assignment SET timestamp = NULL WHERE student_id LIKE 's%'")
-    times["times"] = import_times(root, late)
-    # The copied pages already show these times, so there are none to render.
-    times["grade"] = cpu_s(root, "grade", NAME)
-    times["deadline --extend"] = cpu_s(root, "deadline", NAME, "--extend", "1d", "--student", late[0])
-    return times
+    return root, import_times(root, late) / work_s
 
 
 def main() -> int:
@@ -98,10 +97,16 @@ def main() -> int:
         import_work(base, ["late", "punctual"])
         import_times(base, ["late"])
         cpu_s(base, "grade", NAME)
-        small, big = time_class(base, SMALL), time_class(base, BIG)
-    for command in ("grade", "deadline --extend"):
-        goals.at_most(f"{command}, {BIG} students vs. {SMALL}", big[command] / small[command], 2)
-    goals.at_most(f"importing {BIG // 5} late times vs. the work", big["times"] / big["import"], 2)
+        (small, _ratio), (big, ratio) = import_class(base, SMALL), import_class(base, BIG)
+        goals.at_most(f"importing {BIG // 5} late times vs. the work", ratio, 2)
+        # The copied pages already show those times, so `grade` has none to render.
+        commands = {
+            "grade": [("grade", NAME)] * ROUNDS,
+            "an extension": [("deadline", NAME, "--extend", "1d", "--student", f"s{5 * n:04}") for n in range(ROUNDS)],
+        }
+        for what, rounds in commands.items():
+            ratios = [cpu_s(big, *arguments) / cpu_s(small, *arguments) for arguments in rounds]
+            goals.at_most(f"{what}, {BIG} students vs. {SMALL}", median(ratios), 2)
     return goals.exit_status()
 
 
