@@ -834,6 +834,7 @@ def test_a_contract_plays_a_failure_and_offers_the_step_that_teaches_it(page, co
 
 def test_the_results_stay_in_view_when_the_focus_is_in_the_sidebar(page, course):
     write_copy(course, RESILIENCE)
+    page.evaluate("localStorage.setItem('faultlab-contract', false)")
     exercise = open_copy(page, RESILIENCE)
     open_step(exercise, "Task 2", 1)
     until(page, SKIP_PREDICTIONS)
