@@ -95,7 +95,8 @@ export class Replay {
 
   // Opens the current task's showcase, but only once.
   #celebrate() {
-    const { focus, currentTask, isClass, panel } = this.exercise;
+    const { focus, currentTask, isClass, outcome, panel } = this.exercise;
+    if (!isClass && outcome.warnings?.length) return; // one may be about a cell that would hang the kernel
     const task = focus.task ?? currentTask;
     const check = task && showcaseOf(task);
     // Outside a class, passing the examples isn't full marks yet.
